@@ -73,31 +73,41 @@ def _offer(
         return None
     settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
     before = effective_access.approved(entry, [live] if live else [])
-    asked = _requested_policy(usable, by_default=settings.default_login and not entry.port)
+    requested = _requested_policy(usable, by_default=settings.default_login and not entry.port)
     # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
-    after = asked.filled_from(OPEN)
-    if live and live.is_observed and before.private == asked.private:
-        after = asked.filled_from(unmanaged.of(before, entry.declared))
+    after = requested.filled_from(OPEN)
+    if live and live.is_observed and before.private == requested.private:
+        after = requested.filled_from(unmanaged.of(before, entry.declared))
 
     old_owners, new_owners = entry.namespace, home
-    asking = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
+    new_namespaces = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
     # If the host would lose all its owners, name them, and not the namespace of its object.
-    if entry.passes_to(asking):
-        old_owners, new_owners = entry.owners_in_words, " and ".join(asking)
+    if entry.passes_to(new_namespaces):
+        old_owners, new_owners = entry.owners_in_words, " and ".join(new_namespaces)
     change = _MOVE_IN_WORDS.format(
         old_owners, protections.shown(before), new_owners, protections.shown(after)
     )
     # Releases before 0.3 made the digest from these words, and that digest is still accepted.
     earlier_change = _MOVE_IN_WORDS.format(
-        entry.namespace, protections.token(entry.declared), home, protections.token(asked)
+        entry.namespace, protections.token(entry.declared), home, protections.token(requested)
     )
 
-    subject = settings.cluster_id, ownership.stack, ownership.stack_id, entry.host, Verdict.MOVED
-    version = entry.serial, entry.since
+    move_identity = (
+        settings.cluster_id,
+        ownership.stack,
+        ownership.stack_id,
+        entry.host,
+        Verdict.MOVED,
+    )
+    entry_version = entry.serial, entry.since
     has_sso = access_merge.has_sso([it.options for it in usable])
     sources = sorted({it.ingress.about.title for it in usable})
-    digest = digest_of(*subject, change, protections.in_full(asked), has_sso, sources, *version)
-    return MoveOffer(home, change, digest, digest_of(*subject, earlier_change, *version))
+    digest = digest_of(
+        *move_identity, change, protections.in_full(requested), has_sso, sources, *entry_version
+    )
+    return MoveOffer(
+        home, change, digest, digest_of(*move_identity, earlier_change, *entry_version)
+    )
 
 
 def _requested_policy(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
@@ -170,14 +180,14 @@ class _Settler:
             claimed = _without_foreign_routes(
                 _without_gateway_namespace(claimed, inventory, memory)
             )
-        claimants = [claim.ingress for claim in claimed.claims]
+        sources = [claim.ingress for claim in claimed.claims]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that Kubernetes is deleting (`going`).
         live_by_namespace = {
             live.namespace: live
-            for live in reversed(inventory.candidates(host, claimants))
-            # The name of an object may show that pic made it for another claimed host. Then a user
-            # has edited its host, and the object does not count for this host.
+            for live in reversed(inventory.candidates(host, sources))
+            # Skip an object that has the name which pic gives to another claimed host. A user has
+            # edited the host of that object.
             if self.host_by_object.get(live.key, host) == host
         }
         if memory.other_stacks:
@@ -185,30 +195,37 @@ class _Settler:
             claimed = stack_conflicts.remaining(
                 claimed, inventory, memory, self.notices, is_live=is_live
             )
-        contenders = claimed.claims
-        if not contenders:
+        competing_claims = claimed.claims
+        if not competing_claims:
             return claimed
-        valid = entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
+        trusted_entry = (
+            entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
+        )
         if has_several:
-            claimed = _with_one_namespace(claimed, valid, live_by_namespace, memory)
+            claimed = _with_one_namespace(claimed, trusted_entry, live_by_namespace, memory)
         live = live_by_namespace.get(claimed.claims[0].ingress.home)
         if live and not live.going:
             claimed = replace(claimed, live=live)
-        if (entry and entry.tenants) or any(it.gateway for it in claimants):
+        if (entry and entry.tenants) or any(it.gateway for it in sources):
             from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
 
-            claimed = tenancy.with_tenants(claimed, valid, memory, self.detached, self.notices)
+            claimed = tenancy.with_tenants(
+                claimed, trusted_entry, memory, self.detached, self.notices
+            )
             # A login or a block that an owner asks for counts even if that claim has lost.
-            return tenancy.closed_by_owners(claimed, contenders)
+            return tenancy.closed_by_owners(claimed, competing_claims)
         return claimed
 
 
 def _agrees_with_live(
     entry: HostEntry, live_by_namespace: Mapping[str, LiveResource], inventory: Inventory
 ) -> bool:
-    """Say whether the register names the namespace of the live object, or none is live."""
-    # Where the register and the live objects contradict each other, the live ones count: an
-    # entry that someone has edited gains nothing.
+    """Say whether a register entry names a namespace in which its host is live.
+
+    The result is also True if this stack has no live object for the host.
+    """
+    # The live objects count more than the register, so that nobody gains a host by editing an
+    # entry.
     return entry.namespace in live_by_namespace or not inventory.ours_for(entry.host)
 
 
@@ -228,16 +245,18 @@ def _with_one_namespace(
         return _by_precedence(claimed, live_by_namespace, "", {})
     claims = claimed.claims
     if entry.tenants or any(it.ingress.gateway for it in claims):
-        homes = [it.ingress.home for it in claims if it.is_of(entry.owners)]
-        if entry.owners and entry.namespace not in homes:
+        homes_of_owners = [it.ingress.home for it in claims if it.is_of(entry.owners)]
+        if entry.owners and entry.namespace not in homes_of_owners:
             # No owner needs the object in its present namespace any more, as after a change of the
             # Gateway. So an owner's claim wins, and the live object gives no precedence.
-            return _by_precedence(claimed, (), homes[0] if homes else "", {})
+            return _by_precedence(claimed, (), homes_of_owners[0] if homes_of_owners else "", {})
     by_home, live = _by_home(claims), live_by_namespace.get(entry.namespace)
     offers: list[MoveOffer] = []
-    # If the owner has given the host up, the guard holds the move, and no offer is needed.
+    # Offer moves only while the owner still claims the host. Otherwise the guard holds the move.
     if by_home.pop(entry.namespace, None):
-        offers += filter(None, (_offer(entry, own, memory, live) for own in by_home.values()))
+        offers += filter(
+            None, (_offer(entry, rival_claims, memory, live) for rival_claims in by_home.values())
+        )
     advice = {it.namespace: it.advice for it in offers}
     # Each move has two valid digests: the present one, and that of releases before 0.3.
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
@@ -282,17 +301,21 @@ def _without_gateway_namespace(
 
 
 def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
-    """Return a host without the routes that compete with their Gateway's own namespace.
+    """Return a host on which a Gateway's own namespace wins over the routes of other namespaces.
 
-    If a source in that namespace claims the host directly, without the Gateway, the routes of other
-    namespaces through that Gateway are refused.
+    For example, the Gateway is in `edge`, and an Ingress in `edge` claims the host without the
+    Gateway. Then a route in `apps` that claims the host through that Gateway is refused.
     """
-    direct = {it.ingress.namespace: it.ingress for it in claimed.claims if not it.ingress.gateway}
+    direct_by_namespace = {
+        it.ingress.namespace: it.ingress for it in claimed.claims if not it.ingress.gateway
+    }
     for home, claims in _by_home(claimed.claims).items():
-        intruders = [it for it in claims if it.ingress.namespace != home]
-        if intruders and home in direct:
-            message = _belongs(claimed.host, direct[home], "the Gateway is in that namespace")
-            claimed = claimed.refusing(intruders, message)
+        from_elsewhere = [it for it in claims if it.ingress.namespace != home]
+        if from_elsewhere and home in direct_by_namespace:
+            message = _belongs(
+                claimed.host, direct_by_namespace[home], "the Gateway is in that namespace"
+            )
+            claimed = claimed.refusing(from_elsewhere, message)
     return claimed
 
 
@@ -316,30 +339,35 @@ def _handed_over(claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffe
 def _by_precedence(
     claimed: ClaimedHost,
     live_namespaces: Collection[str],
-    registered: str,
+    registered_namespace: str,
     advice: Mapping[str, ConflictAdvice],
 ) -> ClaimedHost:
-    """Give the host to the oldest claim of a namespace that has it, else to the oldest of all.
+    """Return a host with the claims of the winning namespace, and all other claims refused.
 
-    An Ingress that is being deleted comes last.
+    The namespace in the register wins, then one with a live object, then that of the oldest claim.
+    Among equals, an Ingress that is being deleted comes last.
 
     Args:
         claimed: The host with all its claims, the oldest first.
         live_namespaces: The namespaces in which this stack has a live object for the host.
-        registered: The namespace that has the host by the register; empty for none.
+        registered_namespace: The owner of the host in the register; empty for none.
         advice: What the claims of a namespace that loses can do, by namespace.
     """
     claims = claimed.claims
-    owners = {registered, *live_namespaces}
+    owning_namespaces = {registered_namespace, *live_namespaces}
 
     def rank(ingress: Ingress) -> tuple[bool, bool, bool]:
         # False sorts first. An Ingress that is being deleted (`going`) gets nothing new, so it must
         # not keep a new host from others.
-        return ingress.home != registered, ingress.home not in owners, ingress.going is not None
+        return (
+            ingress.home != registered_namespace,
+            ingress.home not in owning_namespaces,
+            ingress.going is not None,
+        )
 
     # Of several claims with the best rank, `min` returns the first, which is the oldest.
     winner = min((it.ingress for it in claims), key=rank)
-    if winner.home in owners:
+    if winner.home in owning_namespaces:
         why = _ALREADY_OWNS
     elif winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"

@@ -23,6 +23,7 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
     if not asking:
         return
     access = access_merge.merged(claims)
+    # `PASSING` maps each field of `Access` that restricts visitors to its annotation.
     if annotation_names := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
         problem = _problem(
             f"cannot have {', '.join(annotation_names)}", "remove what is not supported"

@@ -14,10 +14,9 @@ _WORDS = {
 
 
 def token(policy: AccessPolicy) -> str:
-    """Return the words for a policy in a digest, such as "public". They must never change.
+    """Return the words for a policy in a digest. They must never change.
 
-    The other results are "private" or the word for a login, the word for a block, or both joined by
-    "and".
+    Examples are "public", "private", "login", "access block" and "login and access block".
     """
     login = "private" if policy.private else LOGIN
     return _with_block(login if policy.has_login else "", policy)
@@ -25,7 +24,7 @@ def token(policy: AccessPolicy) -> str:
 
 def in_full(policy: AccessPolicy) -> list[object]:
     """Return every part of a policy as plain values, from which a digest is made."""
-    # A review reads no Secret, so it knows the name and not the version.
+    # Use only the name of each Secret, because a review does not know its version.
     secrets = [(lock, Stamp.of(stamp).secret) for lock, stamp in policy.locks.items()]
     visitors = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
     switches = [policy.enabled, policy.blocked, policy.private, policy.sso]
@@ -34,7 +33,7 @@ def in_full(policy: AccessPolicy) -> list[object]:
 
 def shown(policy: AccessPolicy) -> str:
     """Return the words for a policy in a report, such as "private" or "public"."""
-    # The level of a blocked or disabled host would hide whether it has a login.
+    # The `level` of a blocked or disabled host says only that, and not whether it has a login.
     level = replace(policy, enabled=True, blocked=False).level
     return _with_block(_WORDS.get(level, LOGIN), policy)
 

@@ -44,24 +44,24 @@ def desired(
         on_cluster=bool(snapshot.cluster_id),
     )
     hosts = [*_hosts(claims, request, merger), *_ports(claims, request, merger)]
-    state = _collected(claims, hosts)
-    resources = state.resources
+    collected = _collected(claims, hosts)
+    resources = collected.resources
     notices.put(
         *repaired_label_notices(inventory, resources),
         *left_behind_notices(inventory, resources),
         *deletions.object_notices(inventory.going, resources, snapshot.now),
         *rules.absences.notices(),
     )
-    stopped = (
+    without_resource = (
         RefusedClaim(claim.ingress, claim.host, it.obstacles[0])
         for it in hosts
         if it.obstacles
         for claim in it.claimed.claims
     )
-    refusals = by_source((*state.refused_hosts, *stopped))
+    refusals = by_source((*collected.refused_hosts, *without_resource))
     return replace(
-        state,
-        removal_reasons=change_reasons.of_hosts(request, inventory, state, refusals),
+        collected,
+        removal_reasons=change_reasons.of_hosts(request, inventory, collected, refusals),
         widening_reasons=change_reasons.of_protection(request, inventory, resources),
     )
 
@@ -119,17 +119,17 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     # A guest has a route for a host that other namespaces own.
     conflicts = {it.host for it in claimed_hosts if it.refused or it.has_guests}
     obstacles: dict[str, Stop] = {}
-    unread = []
+    unread_causes = []
     for it in hosts:
         for problem in it.obstacles:
             obstacles.setdefault(it.claimed.host, Stop(problem.reason, problem.message))
             if problem.reason is Reason.HOST_CONFLICT:
                 conflicts.add(it.claimed.host)
             if problem.unread:
-                # The host waits for a list that pic could not read from Pangolin. The tuple sorts
-                # these causes like their notices, so that a report names the first one.
+                # `problem.unread` says why pic could not read a list from Pangolin. The other items
+                # only sort these causes in the order of their notices.
                 source = it.claimed.claims[0].ingress.about
-                unread.append((source, problem.host, problem.message, problem.unread))
+                unread_causes.append((source, problem.host, problem.message, problem.unread))
     refused_gateways = {it.host: it.refused_gateways for it in claimed_hosts if it.refused_gateways}
     return Desired(
         resources=tuple(
@@ -140,7 +140,7 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         + tuple(refusal for it in claimed_hosts for refusal in it.refused),
         obstacles=obstacles,
         conflicts=frozenset(conflicts),
-        unread_lists=tuple(why for *_, why in sorted(unread)),
+        unread_lists=tuple(why for *_, why in sorted(unread_causes)),
         approved_moves={it.host: it.move_digest for it in claimed_hosts if it.move_digest},
         moved_from={it.host: it.moved_from for it in claimed_hosts if it.moved_from},
         approved_owners={

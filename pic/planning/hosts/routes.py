@@ -114,13 +114,13 @@ class Resolver:
         service = self.services.get((namespace, backend.service))
         # Manifest files may be incomplete, so a Service that they lack may still exist.
         if service is None and self.absences.tolerates(SERVICE, namespace, backend.service):
-            guess = self._of_unread_service(
+            assumed = self._of_unread_service(
                 backend, namespace, scheme, "the Service is not in the files"
             )
-            doubt = self.absences.doubt(
+            typo_warning = self.absences.doubt(
                 Reason.BACKEND_NOT_FOUND, SERVICE, namespace, backend.service
             )
-            return guess._replace(remark=doubt or guess.remark)
+            return assumed._replace(remark=typo_warning or assumed.remark)
         if service is None:
             raise BackendError(
                 Reason.BACKEND_NOT_FOUND,
@@ -163,7 +163,7 @@ class Resolver:
     def _of_service(
         self, service: Service, backend: ServiceBackend, scheme: str | None
     ) -> Resolved:
-        """Return the target for a port of an existing Service."""
+        """Return the address, port and scheme for a backend that names an existing Service."""
         port = _find_port(service, backend.port, self.protocol)
         number = _pod_port(service, port) if service.headless else port.port
         address = self._address(service.name, service.namespace)
@@ -173,7 +173,7 @@ class Resolver:
     def _of_external_name(
         self, service: Service, backend: ServiceBackend, scheme: str | None
     ) -> Resolved:
-        """Return the target for a Service of the type ExternalName, if the settings allow it."""
+        """Return the address, port and scheme of an ExternalName Service, if settings allow it."""
         if not self.settings.allow_external_name:
             raise BackendError(
                 Reason.EXTERNAL_NAME_REFUSED,
@@ -200,23 +200,28 @@ class Resolver:
         return f"{service}.{namespace}.svc.{self.settings.cluster_domain}"
 
     def _resolved(
-        self, address: str, number: int, service: str, port: ServicePort, scheme: str | None
+        self,
+        address: str,
+        port_number: int,
+        service: str,
+        port: ServicePort,
+        annotated_scheme: str | None,
     ) -> Resolved:
-        """Return a backend at `address` and the port `number`, with its scheme and what decided it.
+        """Return the backend at an address and port number, with its scheme and what decided it.
 
-        `scheme`, from the annotation, comes first, then `appProtocol` of the Service's port, then
+        The annotation decides first, then `appProtocol` of the Service's port, then
         `pic:backendScheme`. A remark is added if the scheme may be wrong.
         """
-        if scheme:
-            return Resolved(Backend(address, number, scheme))
-        by_port, remark = None, None
+        if annotated_scheme:
+            return Resolved(Backend(address, port_number, annotated_scheme))
+        port_scheme, remark = None, None
         if port.app_protocol:
-            by_port, remark = _scheme_of(service, port, h2c=self.h2c)
-        method = by_port or self.settings.backend_scheme
-        if by_port is None and remark is None and method == "http":
+            port_scheme, remark = _scheme_of(service, port, h2c=self.h2c)
+        scheme = port_scheme or self.settings.backend_scheme
+        if port_scheme is None and remark is None and scheme == "http":
             remark = _https_hint(service, port)
-        origin = BY_PORT if by_port else wording.setting("backendScheme")
-        return Resolved(Backend(address, number, method), remark, origin)
+        origin = BY_PORT if port_scheme else wording.setting("backendScheme")
+        return Resolved(Backend(address, port_number, scheme), remark, origin)
 
 
 def _usable(backend: IngressBackend | None) -> ServiceBackend:
@@ -439,7 +444,7 @@ class Routes:
             self._leave_out(claim, Problem(reason, f"{written} is not usable: {error}", self.host))
             return
         problem = _variable_problem(written, self.host)
-        if not (problem or claim.ingress.route):
+        if problem is None and not claim.ingress.route:
             problem = _syntax_problem(match, written, self.host)
         if problem:
             self.notices.add(claim.ingress, problem)
@@ -515,21 +520,22 @@ class Routes:
         if rewrite and (why := paths.unrewritable(match)):
             self._leave_out(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
             return
-        for address, remark, origin in resolved:
+        for backend, remark, origin in resolved:
             if remark:
                 self.notices.add(claim.ingress, self._located(remark, where))
-            check = options.health
-            # A live check on the backend's own port is read without a port, so this must match.
-            if check and check.port == address.port:
-                check = replace(check, port=None)
+            health_check = options.health
+            # pic reads a live health check on the backend's own port as having no port. Plan it the
+            # same way, so that the two compare equal.
+            if health_check and health_check.port == backend.port:
+                health_check = replace(health_check, port=None)
             target = Backend(
-                address.ip,
-                address.port,
-                address.method,
+                backend.ip,
+                backend.port,
+                backend.method,
                 match.path,
                 match.match,
                 match.priority,
-                health=check,
+                health=health_check,
             )
             if rewrite:
                 target = paths.rewritten(target, match, rewrite)
@@ -581,18 +587,20 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
         routes: The routes of a host.
         by_path: Whether Pangolin is known to route by path, which an operator may ignore.
     """
-    found = [route.target for route in routes.routes]
-    # Only paths can get in each other's way, and most hosts have one at most beside the root.
-    has_several = len(found) > 1 and len([it for it in found if it.path is not None]) > 1
-    if has_several:
+    backends = [route.target for route in routes.routes]
+    # Only two or more paths can conflict, and the root does not count. Most hosts have fewer.
+    has_several_paths = (
+        len(backends) > 1 and len([it for it in backends if it.path is not None]) > 1
+    )
+    if has_several_paths:
         _report_ties(routes)
     if by_path:
         _report_tcp_checks(routes)
         # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
-        found = paths.served(found)
-    elif has_several:
+        backends = paths.served(backends)
+    elif has_several_paths:
         _report_collisions(routes)
-    return tuple(sorted(found, key=order) if len(found) > 1 else found)
+    return tuple(sorted(backends, key=order) if len(backends) > 1 else backends)
 
 
 def _report_tcp_checks(routes: Routes) -> None:
@@ -629,19 +637,20 @@ def _report_collisions(routes: Routes) -> None:
     Pangolin names each router of its proxy after the first characters of the path, and may serve
     only one of the paths that share a name. A warning lists only a few of the other paths.
     """
-    by_key: dict[str, list[Route]] = defaultdict(list)
+    by_router_name: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
         if route.target.path is not None:
-            by_key[paths.router_key(route.target)].append(route)
-    for same_key in by_key.values():
-        written = {route.target.path: route.written for route in same_key}
-        first_few = sorted(written.values())[: _MOST_PATHS_NAMED + 1]
-        more = len(written) - 1 - _MOST_PATHS_NAMED
-        if len(written) == 1:
+            by_router_name[paths.router_key(route.target)].append(route)
+    for colliding in by_router_name.values():
+        as_written = {route.target.path: route.written for route in colliding}
+        first_few = sorted(as_written.values())[: _MOST_PATHS_NAMED + 1]
+        unlisted = len(as_written) - 1 - _MOST_PATHS_NAMED
+        if len(as_written) == 1:
             continue
-        for route in same_key:
-            named = [it for it in first_few if it != written[route.target.path]][:_MOST_PATHS_NAMED]
-            others = ", ".join(named) + (f" and {more} more" if more > 0 else "")
+        for route in colliding:
+            own_path = as_written[route.target.path]
+            named = [it for it in first_few if it != own_path][:_MOST_PATHS_NAMED]
+            others = ", ".join(named) + (f" and {unlisted} more" if unlisted > 0 else "")
             message = (
                 f"Pangolin may confuse {route.written} with {others}, and serve only one of them."
                 " Make the paths differ nearer to their beginning"

@@ -31,48 +31,54 @@ def remaining(
     refused, except those of a namespace that owns the host already.
     """
     host, claims = claimed.host, claimed.claims
-    other_entries, own = memory.other_entries(host), memory.stored.hosts.get(host)
+    other_entries, own_entry = memory.other_entries(host), memory.stored.hosts.get(host)
     if not other_entries:
         return claimed
     if is_live:
-        return _after_double_creation(claimed, own, inventory, memory, notices) if own else claimed
+        if own_entry:
+            return _after_double_creation(claimed, own_entry, inventory, memory, notices)
+        return claimed
     holder = conflicts.holder(other_entries)
-    # No other stack has the host now, or its resource is live, which `merge` reports by name.
+    # Refuse nothing if all other entries are `gone`. Nor if the other stack's resource is live,
+    # because the module `merge` reports that conflict.
     if holder is None or inventory.of_other_stacks(host):
         return claimed
-    # The owner may have switched to this stack. That is safe to assume only if this stack would see
-    # a resource of the other stack (`lists`), and there is none.
-    entries = [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
-    if own and conflicts.was_first(own, holder, memory):
-        entries.append(own)
-    allowed = set()
-    for entry in entries:
-        local = [it for it in claims if it.ingress.home == entry.namespace]
-        if not entry.owners or any(it.is_of(entry.owners) for it in local):
-            allowed.add(entry.namespace)
+    # The other stack has an entry, but pic found no resource for it. If pic could have seen one
+    # (`lists`), the owner in that entry may have switched to this stack.
+    owner_entries = (
+        [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
+    )
+    if own_entry and conflicts.was_first(own_entry, holder, memory):
+        owner_entries.append(own_entry)
+    allowed_homes = set()
+    for entry in owner_entries:
+        claims_there = [it for it in claims if it.ingress.home == entry.namespace]
+        if not entry.owners or any(it.is_of(entry.owners) for it in claims_there):
+            allowed_homes.add(entry.namespace)
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
-    return claimed.refusing([it for it in claims if it.ingress.home not in allowed], message)
+    return claimed.refusing([it for it in claims if it.ingress.home not in allowed_homes], message)
 
 
 def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
     """Return which stack keeps a host that this stack and another both expose; else None."""
-    other_stacks, own = memory.other_stacks, memory.stored.hosts.get(host)
-    if other_stacks is None or own is None or not inventory.ours_for(host):
+    other_stacks, own_entry = memory.other_stacks, memory.stored.hosts.get(host)
+    if other_stacks is None or own_entry is None or not inventory.ours_for(host):
         return None
     their_resources = inventory.of_other_stacks(host)
 
     def is_live(it: OtherStackEntry[HostEntry]) -> bool:
-        # A resource that this stack cannot see is assumed to exist, unless both entries name one
-        # object, as they do after one stack has taken the other over.
-        is_unseen = not other_stacks.lists(it) and it.entry.key != own.key
+        # `lists` says whether this stack could see the other stack's resource. If not, assume that
+        # it exists. The exception is one object in both entries, as after one stack has replaced
+        # the other.
+        may_exist_unseen = not other_stacks.lists(it) and it.entry.key != own_entry.key
         # A resource in Pangolin itself (`moves_in_place`) has no namespace to compare.
-        return is_unseen or any(
+        return may_exist_unseen or any(
             live.kind.moves_in_place or live.key == it.entry.key for live in their_resources
         )
 
-    return conflicts.current(own, other_stacks.hosts(host), memory, is_live)
+    return conflicts.current(own_entry, other_stacks.hosts(host), memory, is_live)
 
 
 def _after_double_creation(

@@ -36,6 +36,7 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
         # Only the Integration API has roles, users, whitelists, rules, passwords and privacy.
         if not schema.access and claim.options.access.protects:
             access = claim.options.access
+            # `PASSING` maps each field of `Access` that restricts visitors to its annotation.
             names = [name for part, name in PASSING.items() if getattr(access, part) is not None]
             yield (
                 claim,
@@ -51,11 +52,12 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     A held widening normally tells the user that the host keeps its protection meanwhile. If a rule
     skips the host's login, the returned plan says so instead.
     """
-    skipped = list(_skipped_login_notices(plan.resources, desired))
-    notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped)
-    hosts, held = {it.host for it in skipped}, []
+    skipped_login_notices = list(_skipped_login_notices(plan.resources, desired))
+    notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped_login_notices)
+    hosts_with_skipped_login = {it.host for it in skipped_login_notices}
+    held = []
     for it in plan.held:
-        if it.host in hosts and it.verdict is Verdict.WEAKENED:
+        if it.host in hosts_with_skipped_login and it.verdict is Verdict.WEAKENED:
             held.append(replace(it, meanwhile="stays as it is, and a rule skips its login"))
         else:
             held.append(it)
@@ -82,17 +84,17 @@ def _evadable_rule_notices(resources: Sequence[Resource], desired: Desired) -> I
 def _skipped_login_notices(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host whose login a rule from the dashboard skips."""
     for it in resources:
-        # `unmanaged` is what others have set. A policy that several resources share in Pangolin has
-        # a warning of its own.
+        # `unmanaged` is what was set outside pic. Rules from one of Pangolin's shared policies get
+        # a warning elsewhere.
         if not it.unmanaged.rules or it.unmanaged.shared:
             continue
-        own = it.spec.policy
+        planned = it.spec.policy
         # `reached` drops the rules that follow one which matches every request.
-        rules = [rule for rule in reached(it.unmanaged.rules) if rule.action == ALLOW]
-        if rules and own.has_login and own.enabled and not own.blocked:
+        allow_rules = [rule for rule in reached(it.unmanaged.rules) if rule.action == ALLOW]
+        if allow_rules and planned.has_login and planned.enabled and not planned.blocked:
             message = (
-                f"a rule that pic did not set skips the login ({', '.join(map(str, rules))})."
-                f" {advice_on_skipping(rules)}"
+                f"a rule that pic did not set skips the login ({', '.join(map(str, allow_rules))})."
+                f" {advice_on_skipping(allow_rules)}"
             )
             yield Notice(Reason.LOGIN_SKIPPED, _source(it, desired), message, it.host)
 
@@ -147,16 +149,16 @@ class TargetLimits:
         """
         left_out: list[Option | str] = [*claim.options.access.pass_through]
         left_out += (it for it in _PATH_OPTIONS if getattr(claim.options, it) is not None)
-        who = "the Pangolin operator"
+        what_lacks_them = "the Pangolin operator"
         if self.schema.access and is_private:
-            # Only options from annotations are left out. What a route's filter or a Gateway needs
-            # stays, so that the module `private` refuses the host.
-            who = "a private host"
+            # Leave out only what annotations set. An option that a route's filter or a Gateway
+            # needs must stay, so that the host is refused later (`private.py`).
+            what_lacks_them = "a private host"
             left_out = [it for it in left_out if _annotations_of(claim, it)]
         elif self.schema.access:
-            who = "a site that is not of the kind newt"
-            lacks_checks = "health" in left_out and not self._has_newt_sites(claim)
-            left_out = ["health"] if lacks_checks else []
+            what_lacks_them = "a site that is not of the kind newt"
+            cannot_check_health = "health" in left_out and not self._has_newt_sites(claim)
+            left_out = ["health"] if cannot_check_health else []
         if self.schema.access and (rule := _deny_all_with_gap(claim.options.access.rules or ())):
             message = (
                 f"{rule} does not refuse private addresses, such as that of a proxy in front of"
@@ -166,25 +168,27 @@ class TargetLimits:
             self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         if not left_out:
             return claim
-        names = ", ".join(name for part in left_out for name in _annotations_of(claim, part))
-        message = f"{who} does not support {names}, so pic leaves that out for this host"
+        names = ", ".join(name for option in left_out for name in _annotations_of(claim, option))
+        message = (
+            f"{what_lacks_them} does not support {names}, so pic leaves that out for this host"
+        )
         self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         return replace(claim, options=_without(claim.options, left_out))
 
     def _has_newt_sites(self, claim: Claim) -> bool:
         """Say whether the claim's sites run newt, Pangolin's tunnel client; True if unknown.
 
-        Only such sites can check health, so that is what the target is asked.
+        Only newt can run health checks, so `checks_health` gives the answer.
         """
         tunnel = claim.tunnel
         return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
 
 
 def _deny_all_with_gap(rules: Sequence[AccessRule]) -> AccessRule | None:
-    """Return a rule such as `deny country ALL`, if it leaves private addresses unrefused.
+    """Return a rule such as `deny country ALL`, if private addresses can still get in.
 
-    The result is None without such a rule, or if another rule denies every path or every IPv4
-    address.
+    `ALL` does not match private addresses. A further deny rule for `/*` or `0.0.0.0/0` closes that
+    gap, and then the result is None.
     """
     denied = [rule for rule in rules if rule.action == DENY]
     if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
@@ -192,15 +196,25 @@ def _deny_all_with_gap(rules: Sequence[AccessRule]) -> AccessRule | None:
     return next((rule for rule in denied if rule.value == "ALL"), None)
 
 
-def _annotations_of(claim: Claim, part: Option | str) -> list[str]:
-    """Return the names of the annotations by which a claim's source sets an option."""
-    names = (part.annotation,) if isinstance(part, Option) else _PATH_OPTIONS[part]
-    written = claim.ingress.annotations
-    return [name for name in names if f"{PREFIX}{name}" in written]
+def _annotations_of(claim: Claim, option: Option | str) -> list[str]:
+    """Return the names of the annotations by which a claim's source sets an option.
+
+    `option` is one that pic passes through to Pangolin, or else "health" or "rewrite".
+    """
+    names = (option.annotation,) if isinstance(option, Option) else _PATH_OPTIONS[option]
+    present = claim.ingress.annotations
+    return [name for name in names if f"{PREFIX}{name}" in present]
 
 
-def _without(options: IngressOptions, parts: Sequence[Option | str]) -> IngressOptions:
-    """Return the options of a source with some of them unset."""
-    left = options.access.pass_through.updated({it: None for it in parts if isinstance(it, Option)})
-    of_paths: dict[str, Any] = {part: None for part in parts if isinstance(part, str)}
-    return replace(options, access=replace(options.access, pass_through=left), **of_paths)
+def _without(options: IngressOptions, to_unset: Sequence[Option | str]) -> IngressOptions:
+    """Return a source's options with those in `to_unset` set to None.
+
+    Each item is an `Option` that pic passes through to Pangolin, or else "health" or "rewrite".
+    """
+    pass_through = options.access.pass_through.updated(
+        {it: None for it in to_unset if isinstance(it, Option)}
+    )
+    unset_path_options: dict[str, Any] = {name: None for name in to_unset if isinstance(name, str)}
+    return replace(
+        options, access=replace(options.access, pass_through=pass_through), **unset_path_options
+    )

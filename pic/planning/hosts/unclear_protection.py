@@ -23,10 +23,11 @@ def checked(
     A protection is unclear if its annotation cannot be read. For a new host it is also unclear if
     an annotation lacks pic's prefix, or is unknown and may be meant as a protection.
     """
-    # A host that changes its namespace or its Gateway is not new. To wait would remove it.
-    lives = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
+    # A host that changes its namespace or its Gateway does not count as new, because an error would
+    # then remove it.
+    live_resources = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
     # A live resource without backends (`is_bare`) exposes nothing yet.
-    is_new = all(live.is_bare for live in lives)
+    is_new = all(live.is_bare for live in live_resources)
     for claim in claimed.claims:
         if claim.error and claim.options.protection_unreadable:
             message = f"the host waits for the protection of {claim.ingress.about.title}"
@@ -69,7 +70,7 @@ def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
-    is_guessed = any(
+    resembles_foreign_protection = any(
         it.effect is AnnotationEffect.PROTECTS for it in foreign_annotations.read({key: value})
     )
-    return is_guessed or annotations.resembles_protection(key, value)
+    return resembles_foreign_protection or annotations.resembles_protection(key, value)

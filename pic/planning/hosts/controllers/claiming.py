@@ -37,13 +37,13 @@ def claims_of(
     ingresses = _ControllerIngresses(request, notices)
     claims: list[Claim] = []
     for ingress in request.snapshot.ingresses:
-        entry = selection.controller_of(ingress, request.settings)
-        if entry is None or not selection.opts_in(ingress):
+        controller = selection.controller_of(ingress, request.settings)
+        if controller is None or not selection.opts_in(ingress):
             continue
         if reason := selection.ignored(ingress):
             reader.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
             continue
-        for selected in ingresses.hosts(ingress, entry):
+        for selected in ingresses.hosts(ingress, controller):
             claims += reader.of(selected)
     return claims
 
@@ -57,10 +57,10 @@ def _unknown_class_warnings(request: PlanRequest) -> Iterator[Notice]:
     known = {it.name for it in snapshot.classes}
     # `unchosen` has the Ingresses that pic reads, but does not take as sources.
     known.update(map(selection.class_of, (*snapshot.ingresses, *snapshot.unchosen)))
-    for entry in request.settings.controllers:
-        if entry.class_name not in known:
+    for controller in request.settings.controllers:
+        if controller.class_name not in known:
             message = (
-                f"{wording.setting('controllers')} names the class {entry.class_name}, but the"
+                f"{wording.setting('controllers')} names the class {controller.class_name}, but the"
                 " cluster has no such IngressClass, and no Ingress of that class. Check it for a"
                 " typo"
             )
@@ -79,16 +79,16 @@ class _ControllerIngresses:
         self._middlewares = Middlewares(request.snapshot.middlewares)
         self._classes = Classes(request.snapshot)
 
-    def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
+    def hosts(self, ingress: Ingress, controller: ControllerEntry) -> Iterator[Selected]:
         """Yield a copy of an Ingress for each host, which sends that host to the controller.
 
         A copy has an error for its host if the controller cannot serve as the backend. All problems
         are logged.
         """
-        proxy = self._services.proxies[entry.class_name]
-        selected = self._selected(ingress, entry)
+        proxy = self._services.proxies[controller.class_name]
+        selected = self._selected(ingress, controller)
         self._notices.keep(selected.ingress.key, selected)
-        obstacle = self._obstacle(ingress, entry)
+        obstacle = self._obstacle(ingress, controller)
         if not ingress.rules:
             # Without rules there is no host to rewrite, so the Ingress is passed on as it is.
             yield selected
@@ -104,13 +104,13 @@ class _ControllerIngresses:
             )
             yield replace(proxied, errors=errors)
 
-    def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
+    def _selected(self, ingress: Ingress, controller: ControllerEntry) -> Selected:
         """Return an Ingress with its options and tunnel, and warn about reserved annotations.
 
         Reserved annotations, such as `subdomain`, could reach another host at the controller, so
         they are dropped.
         """
-        name = entry.class_name
+        class_name = controller.class_name
         for key in sorted(proxy_service.RESERVED & ingress.annotations.keys()):
             message = (
                 f"{key} has no effect, because it could reach another host at the ingress"
@@ -118,9 +118,10 @@ class _ControllerIngresses:
             )
             self._notices.add(ingress, Problem(Reason.TARGET_CANNOT, message))
         # These tables list the annotations that this controller understands.
-        tables = self._classes.of_ingress(name).tables
+        tables = self._classes.of_ingress(class_name).tables
         source = replace(ingress, annotations=proxy_service.unreserved(ingress.annotations))
-        # What the controller applies is not lost, so nothing is said about it.
+        # The controller still applies its own annotations. Hide them from `options_of`, which would
+        # warn that they have no effect.
         without_applied = replace(
             source,
             annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
@@ -129,11 +130,13 @@ class _ControllerIngresses:
             ),
         )
         options = selection.options_of(without_applied, self._settings)
-        tunnel = entry.tunnel or self._settings.default_tunnel
-        tunnel_setting = wording.setting("controllers" if entry.tunnel else "defaultTunnel")
-        return Selected(replace(source, controller=name), options, tunnel, name, tunnel_setting)
+        tunnel = controller.tunnel or self._settings.default_tunnel
+        tunnel_setting = wording.setting("controllers" if controller.tunnel else "defaultTunnel")
+        return Selected(
+            replace(source, controller=class_name), options, tunnel, class_name, tunnel_setting
+        )
 
-    def _obstacle(self, ingress: Ingress, entry: ControllerEntry) -> Problem | None:
+    def _obstacle(self, ingress: Ingress, controller: ControllerEntry) -> Problem | None:
         """Return why no host of an Ingress can be exposed through its controller; else None.
 
         The reasons are a cluster with many tenants and no `pic:hostPolicy`, a controller's Service
@@ -141,29 +144,29 @@ class _ControllerIngresses:
         """
         if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
             return _needs_policy()
-        if problem := self._services.problems.get(entry.class_name):
+        if problem := self._services.problems.get(controller.class_name):
             return problem
-        is_plain = self._services.proxies[entry.class_name].scheme == "http"
-        if cause := is_plain and self._redirect(ingress, entry):
+        is_plain = self._services.proxies[controller.class_name].scheme == "http"
+        if cause := is_plain and self._redirect(ingress, controller):
             message = (
-                f"the Ingress redirects to HTTPS ({cause}), but {entry.service} speaks plain HTTP,"
-                " so visitors would be redirected for ever. Name the controller's port for HTTPS"
-                f" in {wording.setting('controllers')}"
+                f"the Ingress redirects to HTTPS ({cause}), but {controller.service} speaks plain"
+                " HTTP, so visitors would be redirected for ever. Name the controller's port for"
+                f" HTTPS in {wording.setting('controllers')}"
             )
             return Problem(Reason.BACKEND_INVALID, message)
         return None
 
-    def _redirect(self, ingress: Ingress, entry: ControllerEntry) -> str:
+    def _redirect(self, ingress: Ingress, controller: ControllerEntry) -> str:
         """Return what redirects the visitors of an Ingress to HTTPS; empty if pic sees nothing.
 
-        The result names a Traefik Middleware, an annotation or `spec.tls`. If pic does not
-        recognise the controller's program, its name is empty and all three count.
+        The result names a Traefik Middleware, an annotation or `spec.tls`. `product` is the kind of
+        controller, such as Traefik. It is empty if pic cannot tell, and then all three count.
         """
-        program, causes = self._classes.of_ingress(entry.class_name).name, []
-        if program in ("", TRAEFIK):
-            listed = of_traefik(ingress.annotations, "router.middlewares")
-            causes += self._middlewares.redirecting(listed)
-        if program != TRAEFIK:
+        product, causes = self._classes.of_ingress(controller.class_name).name, []
+        if product in ("", TRAEFIK):
+            middleware_names = of_traefik(ingress.annotations, "router.middlewares")
+            causes += self._middlewares.redirecting(middleware_names)
+        if product != TRAEFIK:
             switches = {it: annotations.switch(ingress.annotations, it) for it in HTTPS_REDIRECTS}
             causes += [key for key, it in switches.items() if it is Switch.ON]
             # Unlike Traefik, nginx and HAProxy redirect each host that has a certificate.
@@ -178,11 +181,10 @@ def whole_hosts(
     _snapshot: Snapshot,
     notices: NoticeLog,
 ) -> Iterator[ClaimedHost]:
-    """Yield the hosts, each with an error unless all or none of its claims use one controller.
+    """Yield each host, with an error if only some of its claims go through one controller.
 
-    Otherwise another source could set annotations for the host, such as its Host header, that reach
-    a different host at the controller. An error of one Ingress of a controller also spreads to the
-    whole host.
+    Otherwise a source outside that controller could set the Host header, and so reach a different
+    host at the controller. If one Ingress of a controller has an error, the whole host gets it too.
     """
     for claimed in claimed_hosts:
         # `controller` is empty for a source that goes through none.

@@ -14,12 +14,11 @@ from pic.settings.parse import Settings
 
 
 def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Return a snapshot with the controllers' Services from namespaces that pic does not read.
+    """Return a snapshot with stand-ins for the controllers' Services that pic does not read.
 
-    pic trusts `pic:controllers` that these Services and their ports exist.
-
-    `pic:namespaces` may leave out a controller's namespace. Only a port that is given by number
-    gets such a stand-in, since pic cannot look up a name.
+    `pic:namespaces` may leave out a controller's namespace. pic then assumes that the Service and
+    the port in `pic:controllers` exist. A port that is given by name gets no stand-in, because its
+    number is unknown.
     """
     if snapshot.services is None or not settings.namespaces:
         return snapshot
@@ -28,8 +27,8 @@ def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
         if backend.namespace not in settings.namespaces and isinstance(backend.port, int):
             key = backend.namespace, backend.service
             ports.setdefault(key, []).append(ServicePort("", backend.port))
-    unread = (Service(*key, tuple(listed)) for key, listed in ports.items())
-    return replace(snapshot, services=(*snapshot.services, *unread))
+    stand_ins = (Service(*key, tuple(listed)) for key, listed in ports.items())
+    return replace(snapshot, services=(*snapshot.services, *stand_ins))
 
 
 class ControllerServices:
@@ -44,13 +43,13 @@ class ControllerServices:
         self._settings = settings
         services = with_services(snapshot, settings).services
         self._services = {(it.namespace, it.name): it for it in services or ()}
-        read = None if services is None else self._services
-        self._resolver = Resolver(read, settings, Absences(snapshot.files))
+        services_if_read = None if services is None else self._services
+        self._resolver = Resolver(services_if_read, settings, Absences(snapshot.files))
         self.proxies: dict[str, ProxyService] = {}
         self.problems: dict[str, Problem] = {}
         self._addresses: dict[str, tuple[str, int | None]] = {}
-        for entry in settings.controllers:
-            self._add(entry)
+        for controller in settings.controllers:
+            self._add(controller)
 
     def classes_at(self, address: str, port: int) -> list[str]:
         """Return the ingress classes whose controller's Service has this address and port."""
@@ -58,21 +57,21 @@ class ControllerServices:
         places = ((address, None), (address, port))
         return [name for name, place in self._addresses.items() if place in places]
 
-    def _add(self, entry: ControllerEntry) -> None:
+    def _add(self, controller: ControllerEntry) -> None:
         """Record the Service, scheme and address of one controller, or why it is unreachable."""
-        name, backend = entry.class_name, entry.backend
+        class_name, backend = controller.class_name, controller.backend
         service = self._services.get((backend.namespace, backend.service))
         ports = service.ports if service else ()
         # The port speaks HTTPS if its number or one of its names says so, as 443 does.
-        hints = {backend.port}
+        port_names_and_numbers = {backend.port}
         for it in ports:
             if backend.port in (it.name, it.port):
-                hints |= {it.port, it.name, it.app_protocol}
-        scheme = "https" if hints & HTTPS_PORTS else "http"
-        if entry.scheme:
-            scheme = entry.scheme.value
-        self.proxies[name] = ProxyService(
-            f"the ingress controller {name}",
+                port_names_and_numbers |= {it.port, it.name, it.app_protocol}
+        scheme = "https" if port_names_and_numbers & HTTPS_PORTS else "http"
+        if controller.scheme:
+            scheme = controller.scheme.value
+        self.proxies[class_name] = ProxyService(
+            f"the ingress controller {class_name}",
             "controller",
             backend,
             scheme,
@@ -85,22 +84,25 @@ class ControllerServices:
             # The backend names its own namespace. `target.ip` may be a DNS name.
             target = self._resolver.resolve(backend, "", scheme).target
         except BackendError as error:
-            self.problems[name] = self._unreachable(entry, error.problem)
-            self._addresses[name] = address, None
+            self.problems[class_name] = self._unreachable(controller, error.problem)
+            self._addresses[class_name] = address, None
         else:
-            # Every port of a controller serves its Ingresses, but an external name may be shared.
-            self._addresses[name] = target.ip, None if target.ip == address else target.port
+            # A controller serves its Ingresses on every port, which None stands for. But other
+            # servers may share the address of an ExternalName Service, so there the port counts.
+            self._addresses[class_name] = target.ip, None if target.ip == address else target.port
 
-    def _unreachable(self, entry: ControllerEntry, problem: Problem) -> Problem:
+    def _unreachable(self, controller: ControllerEntry, problem: Problem) -> Problem:
         """Return the problem of a controller whose Service pic cannot resolve, with a remedy."""
-        namespace, listed = entry.backend.namespace, self._settings.namespaces
+        namespace, read_namespaces = controller.backend.namespace, self._settings.namespaces
         why, remedy = problem.message, f"Correct its service in {wording.setting('controllers')}"
-        if listed and namespace not in listed:
+        if read_namespaces and namespace not in read_namespaces:
             why = (
                 f"{wording.setting('namespaces')} leaves out {namespace}, so pic cannot look up the"
                 " port's name"
             )
             remedy = f"Give the number of the port in {wording.setting('controllers')}"
-        message = f"pic cannot reach the ingress controller {entry.class_name}. {why}. {remedy}"
+        message = (
+            f"pic cannot reach the ingress controller {controller.class_name}. {why}. {remedy}"
+        )
         is_missing = problem.reason is Reason.BACKEND_NOT_FOUND
         return Problem(Reason.BACKEND_NOT_FOUND if is_missing else Reason.BACKEND_INVALID, message)

@@ -42,23 +42,24 @@ def claims_adding_paths(
         live: What it is.
     """
 
-    def key(target: Backend) -> tuple[object, ...]:
+    def key(backend: Backend) -> tuple[object, ...]:
         # `single` is the older CRD, which has one backend and no paths.
-        if planned.single or target.path is None:
-            return target.ip, target.port
-        return target.ip, target.port, target.match, target.path
+        if planned.single or backend.path is None:
+            return backend.ip, backend.port
+        return backend.ip, backend.port, backend.match, backend.path
 
-    added = set(map(key, planned.targets))
-    # Pangolin's list has no paths. A host that is kept for this reason is read and planned again.
+    new_backends = set(map(key, planned.targets))
+    # Until pic has read the host's live paths, all backends count as new. If that keeps the host
+    # from changing, pic reads the paths and plans again.
     if live.routing.is_read:
-        added -= set(map(key, live.spec.targets))
+        new_backends -= set(map(key, live.spec.targets))
     # pic may rewrite a path before it deploys it, so look for both forms.
-    served = paths.served([it.target for it in routes])
-    adding = {
+    rewritten = paths.served([it.target for it in routes])
+    adding_sources = {
         route.ingress.key
-        for route, target in zip(routes, served, strict=True)
-        if key(route.target) in added or key(target) in added
+        for route, backend in zip(routes, rewritten, strict=True)
+        if key(route.target) in new_backends or key(backend) in new_backends
     }
-    # A proxy serves the whole host, so keeping the targets would keep no path out.
+    # A proxy serves all paths of a host, so pic could not keep a new path from being exposed.
     direct = (it for it in claims if not (it.ingress.gateway or it.ingress.controller))
-    return [it for it in direct if it.ingress.key in adding]
+    return [it for it in direct if it.ingress.key in adding_sources]

@@ -118,27 +118,29 @@ class Parents:
         files: FilesRead | None = None,
     ) -> None:
         self._may_lack_gateways = partial
-        # In a comparison of two commits, these objects exist only in the other commit.
+        # When a review compares two commits, these objects are only in the other commit. So they
+        # are known not to exist.
         self._absent = files.absent if files else frozenset()
-        # Without its host, a comparison of two commits would miss that a route loses its login.
+        # The files may lack a route's Namespace. Its labels are then assumed to match, or else the
+        # review would drop the host and miss that it loses its login.
         self._assumes_labels = bool(files and files.compared and files.partial)
         self.assumed: set[Ref] = set()
         self._parents = {
             (it.source.kind, it.source.namespace, it.source.name): it for it in gateways
         }
         self._labels = {it.name: it.labels for it in namespaces}
-        self._entries = entries
+        self._listed_gateways = entries
         # The routes of a namespace nearly all name the same parent.
         self._attached_listeners = cache(self._find_attached_listeners)
 
     def attach(
         self, route: HttpRoute, namespace: str, hostnames: Sequence[str]
     ) -> tuple[list[Attachment], list[Exclusion]]:
-        """Return a route's attachments, and for each listed parent why it would refuse a hostname.
+        """Return where a route is attached, and why its other hostnames would not be.
 
-        An attachment is one host at one listener, with why it is not served yet, if so. A listed
-        parent gives an exclusion even if it takes the route, as the reason for any hostname that
-        stays unattached.
+        An `Attachment` is one host at one listener. An `Exclusion` is a parent's reason to refuse.
+        Each parent in `pic:gateways` gives one, even if it admits the route, because some hostnames
+        may match none of its listeners.
 
         Args:
             route: The route.
@@ -164,15 +166,15 @@ class Parents:
         name is a typo.
         """
         for ref in (it for it in route.parents if it.kind == GATEWAY):
-            for entry in self._entries:
-                namespace, _, name = entry.gateway.partition("/")
+            for listed in self._listed_gateways:
+                namespace, _, name = listed.gateway.partition("/")
                 both_exist = (
                     ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
                 )
-                if not both_exist and is_one_edit(f"{ref.namespace}/{ref.name}", entry.gateway):
+                if not both_exist and is_one_edit(f"{ref.namespace}/{ref.name}", listed.gateway):
                     return (
                         f"the route names {ref}, but {wording.setting('gateways')} lists"
-                        f" {entry.gateway}. Check both for a typo"
+                        f" {listed.gateway}. Check both for a typo"
                     )
         return ""
 
@@ -189,8 +191,9 @@ class Parents:
             return [], [Exclusion(f"{ref} does not exist", None)]
         # Only a ListenerSet has a parent of its own, which is its Gateway.
         gateway_ref = (parent and parent.parent) or ref
-        entry, gateway = entry_for(gateway_ref, self._entries), self._parents.get(gateway_ref.key)
-        if entry is None:
+        gateway_settings = entry_for(gateway_ref, self._listed_gateways)
+        gateway = self._parents.get(gateway_ref.key)
+        if gateway_settings is None:
             return [], []
         # pic has not read the Gateway, but it may exist, so assume one that admits every route.
         if (
@@ -214,7 +217,7 @@ class Parents:
             ]
         refusals = dict(self._listeners(parent, ref, namespace))
         listeners = [
-            _attached_listener(gateway, parent, entry, it)
+            _attached_listener(gateway, parent, gateway_settings, it)
             for it, why in refusals.items()
             if not why
         ]
@@ -234,10 +237,10 @@ class Parents:
             else:
                 yield listener, self._refusal(listener.allowed, ref.namespace, namespace)
 
-    def _refusal(self, allowed: Allowed, own: str, namespace: str) -> str:
+    def _refusal(self, allowed: Allowed, parent_namespace: str, namespace: str) -> str:
         """Return why `allowedRoutes` or `allowedListeners` refuses a namespace; empty if admitted.
 
-        `own` is the namespace of the object that has this field.
+        `parent_namespace` is that of the Gateway or ListenerSet that has this field.
         """
         match allowed.origin:
             case From.ALL:
@@ -245,10 +248,11 @@ class Parents:
             case From.NONE:
                 return "admits no namespace"
             case From.SAME:
-                return "" if namespace == own else "admits only its own namespace"
+                return "" if namespace == parent_namespace else "admits only its own namespace"
             case From.SELECTOR:
                 labels = self._labels.get(namespace)
-                # The files lack the namespace, so assume that all labels match but its name.
+                # The files lack the Namespace, so only its name is known. Assume that the selector
+                # matches its other labels.
                 if labels is None and self._assumes_labels:
                     by_name = tuple(
                         it for it in allowed.selector if it.key == _NAMESPACE_NAME_LABEL
@@ -260,9 +264,9 @@ class Parents:
 
 
 def entry_for(gateway: ParentRef, entries: Iterable[GatewayEntry]) -> GatewayEntry | None:
-    """Return the first entry of `pic:gateways` that names a Gateway; None for none."""
+    """Return a Gateway's settings: the first item of `pic:gateways` that matches it, or None."""
     name = f"{gateway.namespace}/{gateway.name}"
-    matching = (entry for entry in entries if fnmatchcase(name, entry.gateway))
+    matching = (listed for listed in entries if fnmatchcase(name, listed.gateway))
     return next(matching, None) if gateway.kind == GATEWAY else None
 
 
@@ -291,10 +295,10 @@ def _unselected(allowed: Allowed, namespace: str, labels: Mapping[str, str] | No
 
 
 def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, str]) -> Exclusion:
-    """Return why a parent would refuse a hostname, from the refusals of its listeners.
+    """Return why a parent refuses a route, or else which hostnames its listeners take.
 
-    `refusals` has each listener that `ref` selects, with why it refuses the route. The reason is
-    empty if the listener admits the route, and then only its hostname can exclude a host.
+    `refusals` maps each listener that `ref` selects to why it refuses the route, or to "" if it
+    admits the route.
     """
     if not refusals:
         named = [ref.section, f"with port {ref.port}" if ref.port else ""]
@@ -302,51 +306,55 @@ def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, s
     reasons = [
         f"listener {it.name} {why or f'takes only {it.hostname}'}" for it, why in refusals.items()
     ]
-    return Exclusion(f"{ref}: {'; '.join(reasons)}", gateway, not all(refusals.values()))
+    any_admits = "" in refusals.values()
+    return Exclusion(f"{ref}: {'; '.join(reasons)}", gateway, by_hostname=any_admits)
 
 
 def _attached_listener(
-    gateway: Gateway, parent: Gateway, entry: GatewayEntry, listener: Listener
+    gateway: Gateway, parent: Gateway, settings: GatewayEntry, listener: Listener
 ) -> AttachedListener:
     """Return a listener that admits a route, with the first reason why it does not work now.
 
-    The reason is empty if the listener works. It is a deletion of the Gateway or of `parent`, which
-    declares the listener, or else a failing status condition, called `trouble`. Conditions count if
-    the settings require that, and by default if the Gateway has a status.
+    `parent` is the Gateway or ListenerSet that declares the listener. The reason is that `gateway`
+    or `parent` is being deleted, or has a failing status condition (`trouble`), or that the
+    listener has one. It is empty if the listener works.
     """
-    checks_status = entry.status is StatusCheck.REQUIRE if entry.status else gateway.has_status
+    # The settings say whether conditions count. By default they do if the Gateway has a status.
+    checks_status = (
+        settings.status is StatusCheck.REQUIRE if settings.status else gateway.has_status
+    )
     parents = gateway, parent
-    troubles = [
+    reasons = [
         f"Kubernetes is deleting {it.source.about.title}" for it in parents if it.source.going
     ]
     if checks_status:
-        troubles += [f"{it.source.about.title} has {it.trouble}" for it in parents if it.trouble]
+        reasons += [f"{it.source.about.title} has {it.trouble}" for it in parents if it.trouble]
         if listener.trouble:
             title = parent.source.about.title
-            troubles.append(f"listener {listener.name} of {title} has {listener.trouble}")
-    hostname, trouble = normalised(listener.hostname), next(iter(troubles), "")
+            reasons.append(f"listener {listener.name} of {title} has {listener.trouble}")
+    hostname, trouble = normalised(listener.hostname), next(iter(reasons), "")
     return AttachedListener(
-        gateway, entry, listener, hostname, checks_status, trouble, parent.source
+        gateway, settings, listener, hostname, checks_status, trouble, parent.source
     )
 
 
 def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener) -> str:
-    """Return why a route's status does not show that a parent accepted it; else empty."""
+    """Return why a route must wait for a parent to accept it in its status; else empty."""
     if not listener.checks_status or route.status is None:
         return ""
-    entries = [entry for entry in route.status if entry.parent == parent]
-    if not entries:
+    statuses = [status for status in route.status if status.parent == parent]
+    if not statuses:
         return (
             f"the route's status has no entry for {parent}. Wait for the Gateway's controller, or"
             f" set status: ignore in {wording.setting('gateways')}"
         )
-    # A controller that is gone leaves its entry behind.
-    current = [entry.refusal for entry in entries if not entry.stale]
-    if not current:
+    # A controller that is gone leaves a stale status behind.
+    current_refusals = [status.refusal for status in statuses if not status.stale]
+    if not current_refusals:
         return (
             f"the route's status for {parent} is from an earlier generation. Wait for the"
             " Gateway's controller"
         )
     # `refusal` is empty for an acceptance, so any refusal wins.
-    refusal = max(current)
+    refusal = max(current_refusals)
     return refusal and f"the route's status for {parent} has {refusal}"

@@ -88,32 +88,37 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
 
 
 def with_gateway_protections(
-    own: IngressOptions, route: Ingress, listeners: Iterable[AttachedListener], settings: Settings
+    options: IngressOptions,
+    route: Ingress,
+    listeners: Iterable[AttachedListener],
+    settings: Settings,
 ) -> IngressOptions:
-    """Return a route's options, with the protections at its Gateway in `foreign_protection`.
+    """Return a route's options, with the protections that Pangolin's requests would bypass.
 
-    With `target: routes`, requests do not pass the Gateway, so its logins and address lists would
-    be lost. The options stay as they are if the settings ignore such protections, or if pic's own
-    annotations already decide who gets in.
+    With `target: routes`, requests skip the Gateway, and so its logins and address lists. Those are
+    added to `foreign_protection`. Nothing is added if the settings ignore such protections, or if
+    pic's own annotations already decide who gets in.
     """
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    if ignoring or foreign_annotations.is_decided(own, route.annotations):
-        return own
+    if ignoring or foreign_annotations.is_decided(options, route.annotations):
+        return options
     # A `Misplaced` names one protection for a warning, and `on` is the object that has it.
-    filters, lost = list(route.filters), set[Misplaced]()
+    filters, bypassed = list(route.filters), set[Misplaced]()
     for listener in listeners:
         for parent in (listener.gateway.source, listener.parent):
-            # `section` is the listener that a policy names, or empty for all listeners.
+            # `section` is the listener to which a filter applies, or empty for all listeners.
             filters += (it for it in parent.filters if it.section in ("", listener.spec.name))
-            keys = foreign_annotations.protecting(
-                foreign_annotations.read(parent.annotations), own, {}
+            annotated = foreign_annotations.protecting(
+                foreign_annotations.read(parent.annotations), options, {}
             )
-            lost |= {replace(it, on=parent.about) for it in keys if not it.key.startswith(PREFIX)}
-    lost |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
-    return (
-        replace(own, foreign_protection=(*own.foreign_protection, *sorted(lost, key=str)))
-        if lost
-        else own
+            bypassed |= {
+                replace(it, on=parent.about) for it in annotated if not it.key.startswith(PREFIX)
+            }
+    bypassed |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
+    if not bypassed:
+        return options
+    return replace(
+        options, foreign_protection=(*options.foreign_protection, *sorted(bypassed, key=str))
     )
 
 
@@ -168,18 +173,15 @@ class RouteClaims:
             for it in gateways
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
-        # Any number of routes may share a host.
-        self._split_routes_error, self._waiting_at = (
-            cache(self._find_split_routes_error),
-            cache(self._find_waiting_at),
-        )
+        # Many routes may share a host, so these answers about a host are computed only once.
+        self._split_routes_error = cache(self._find_split_routes_error)
+        self._not_served_error = cache(self._find_not_served_error)
 
     def all(self) -> list[Claim]:
         """Return the claims of all routes, and warn about each route that is not attached.
 
-        There are three kinds: those of attached routes, those by which a wildcard route protects
-        the hosts of other routes, and those by which a detached route, which no listener admits,
-        keeps its live hosts.
+        An attached route claims its hosts. A wildcard route adds its protection to the hosts of
+        other routes. A detached route, which no listener admits, only keeps its live hosts.
         """
         routes = list(self._routes())
         for gateway in self._parents.assumed:
@@ -238,7 +240,8 @@ class RouteClaims:
             by_host = by_gateway.setdefault(it.listener.gateway.source.key, {})
             by_host.setdefault(it.host, []).append(it)
         for _, by_host in sorted(by_gateway.items()):
-            # Any listener will do, since all have the same Gateway and the same settings.
+            # Any listener will do, since all have the same Gateway. `listener.entry` has the
+            # settings of that Gateway from `pic:gateways`.
             listener = next(iter(by_host.values()))[0].listener
             selected = self._as_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
@@ -251,12 +254,11 @@ class RouteClaims:
                 yield from map(self._with_unread_policy_error, self._claim(selected))
 
     def _with_unread_policy_error(self, claim: Claim) -> Claim:
-        """Return a claim, with an error if it would publish a host that a policy may protect.
+        """Return a claim, with an error if its new host may be protected in a way pic cannot see.
 
-        This applies only if pic may not list a kind of policy, such as SecurityPolicies, and the
-        settings hold hosts that another tool protects. The claim stays as it is if the host gets
-        the default login, if annotations decide who gets in, if it has an error already, or if the
-        host is live.
+        That is so if pic lacks the permission to list objects such as SecurityPolicies, and
+        `pic:foreignProtection` is `hold`. There is no new error if the host gets the default login,
+        if annotations decide who gets in, or if the host is live.
         """
         settings = self._settings
         if (
@@ -310,7 +312,7 @@ class RouteClaims:
         has the route's header filters, the Gateway's protections that would be lost, and an error
         for each host that cannot be exposed.
         """
-        gateway, entry = listener.gateway.source, listener.entry
+        gateway, gateway_settings = listener.gateway.source, listener.entry
         inherited, gateway_options = self._defaults.get(gateway.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
@@ -319,17 +321,19 @@ class RouteClaims:
             rules=tuple(Rule(host, paths) for host in by_host),
         )
         options, errors = route_options(source, gateway_options, self._settings), {}
-        if entry.target is GatewayTarget.ROUTES:
+        if gateway_settings.target is GatewayTarget.ROUTES:
             errors = dict(self._host_errors(route, by_host))
-            options = direct.options(options, route.spec, entry, self._snapshot.schema)
+            options = direct.options(options, route.spec, gateway_settings, self._snapshot.schema)
             listeners = (it.listener for attached in by_host.values() for it in attached)
             options = with_gateway_protections(options, source, listeners, self._settings)
         return Selected(
             source,
             options,
-            class_tunnel=entry.tunnel or self._settings.default_tunnel,
+            class_tunnel=gateway_settings.tunnel or self._settings.default_tunnel,
             class_name=f"{gateway.namespace}/{gateway.name}",
-            class_origin=wording.setting("gateways" if entry.tunnel else "defaultTunnel"),
+            class_origin=wording.setting(
+                "gateways" if gateway_settings.tunnel else "defaultTunnel"
+            ),
             errors=errors,
             inherited=inherited,
         )
@@ -373,13 +377,14 @@ class RouteClaims:
         if len(self._by_host[host]) == 1:
             return None
         # The names of the routes at each port of each Gateway.
-        ports: dict[str, set[str]] = defaultdict(set)
+        by_port: dict[str, set[str]] = defaultdict(set)
         for source, (_, listener, _) in self._by_host[host]:
             if source.namespace == namespace:
-                ports[f"{listener.gateway.source.about}:{listener.spec.port}"].add(source.name)
-        if set[str]().union(*ports.values()) in ports.values():
+                by_port[f"{listener.gateway.source.about}:{listener.spec.port}"].add(source.name)
+        all_routes = set[str]().union(*by_port.values())
+        if all_routes in by_port.values():
             return None
-        what = f"spec.parentRefs: {host} has different routes at {' and '.join(sorted(ports))}"
+        what = f"spec.parentRefs: {host} has different routes at {' and '.join(sorted(by_port))}"
         return direct.unsupported(what, "attach all of them to one listener")
 
     def _through_gateway(
@@ -392,89 +397,100 @@ class RouteClaims:
         that the Gateway accepts one.
         """
         proxied = self._backends.with_backend(selected, host, listeners)
-        problem = self._waiting_at(host, listeners[0].gateway.source.key) or proxied.errors.get(
-            host
-        )
+        gateway = listeners[0].gateway.source.key
+        problem = self._not_served_error(host, gateway) or proxied.errors.get(host)
         return replace(proxied, errors={host: replace(problem, host=host)} if problem else {})
 
-    def _find_waiting_at(self, host: str, gateway: Key) -> Problem | None:
+    def _find_not_served_error(self, host: str, gateway: Key) -> Problem | None:
         """Return why a Gateway serves none of a host's routes yet; None if it serves any."""
         attached = (it for _, it in self._by_host[host])
         return _waiting([it for it in attached if it.listener.gateway.source.key == gateway])
 
     def _of_detached(
-        self, route: _Route, claimed: Collection[str], shared: Collection[str]
+        self, route: _Route, claimed: Collection[str], claimed_by_owners: Collection[str]
     ) -> Iterator[Claim]:
-        """Warn about a route's hostnames that no listener takes, and yield claims that hold them.
+        """Warn about a route's hostnames that no listener takes, and yield claims that keep them.
 
-        A route is *detached* for such a hostname. A holding claim keeps a live host as it is, so
-        that a change at the Gateway does not remove the host.
+        A route is *detached* for such a hostname. Each claim has an error, so it keeps a live host
+        as it is. A change at the Gateway therefore removes no host.
 
         Args:
             route: The route.
             claimed: The hosts that the route claims where it is attached.
-            shared: The hosts that one of their owners claims through a Gateway.
+            claimed_by_owners: The hosts that one of their owners claims through a Gateway.
         """
         attached = [it.host for it in route.attached]
         detached_hostnames = [
             name for name in route.hostnames if not any(covers(name, it) for it in attached)
         ]
-        # An exclusion `by_hostname` admits the route, so it matters only if a hostname is lost.
-        refusals = [it for it in route.excluded if detached_hostnames or not it.by_hostname]
-        if not refusals or route.source.key in self._reader.ignored:
+        # With `by_hostname`, the parent admits the route. That exclusion matters only if a hostname
+        # is detached.
+        exclusions = [it for it in route.excluded if detached_hostnames or not it.by_hostname]
+        if not exclusions or route.source.key in self._reader.ignored:
             return
-        problem = Problem(Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in refusals})))
+        problem = Problem(
+            Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in exclusions}))
+        )
         # `source.gateway` is set if the live host goes through a Gateway.
-        held = {
+        kept = {
             host: source
-            for host, source in self._live_hosts(route, detached_hostnames, refusals)
-            if host not in claimed and (not source.gateway or self._may_hold(source, host, shared))
+            for host, source in self._live_hosts(route, detached_hostnames, exclusions)
+            if host not in claimed
+            and (not source.gateway or self._may_keep(source, host, claimed_by_owners))
         }
-        named = {(it.gateway.namespace, it.gateway.name) for it in refusals if it.gateway}
+        refusing_names = {
+            (it.gateway.namespace, it.gateway.name) for it in exclusions if it.gateway
+        }
         gateways = (it.source for it in self._snapshot.gateways if not it.parent)
-        refusing_gateways = [it for it in gateways if (it.namespace, it.name) in named]
+        refusing_gateways = [it for it in gateways if (it.namespace, it.name) in refusing_names]
         if any(map(_protects, (route.source, *refusing_gateways))):
-            # Otherwise a new host would be public until the next run, in which the route holds it.
-            held = dict(self._claimed_by_others(route.source, detached_hostnames)) | held
-        yield from self._hold(route, detached_hostnames, held, problem)
+            # The route should be protected, so it also stops a new host that another source claims.
+            # Otherwise that host would be public until the next run.
+            kept = dict(self._claimed_by_others(route.source, detached_hostnames)) | kept
+        yield from self._keeping_claims(route, detached_hostnames, kept, problem)
 
     def _claimed_by_others(
-        self, source: Ingress, lost: Sequence[str]
+        self, source: Ingress, detached_hostnames: Sequence[str]
     ) -> Iterator[tuple[str, Ingress]]:
-        """Yield each hostname in `lost` that another source in the route's namespace claims.
+        """Yield each detached hostname of a route that another source in its namespace claims.
 
-        `lost` has the hostnames of the route `source` that no listener takes. Each comes with a
-        copy of the route that has the other source's Gateway, so that both claim the same resource.
+        Each comes with a copy of the route `source` that has the other source's Gateway, so that
+        both claim the same resource.
         """
-        for host in lost:
+        for host in detached_hostnames:
             if other := self._reader.claimants.get((source.namespace, host)):
                 yield host, replace(source, gateway=other.gateway)
 
-    def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
+    def _may_keep(self, source: Ingress, host: str, claimed_by_owners: Collection[str]) -> bool:
         """Say whether a route that no listener admits may keep a live host behind a Gateway.
 
-        The route's namespace must own the host, unless no owner is known. `shared` has the hosts
-        that an owner's attached route claims anyway. For those, the route must be of a known owner
-        and ask for a protection, which would otherwise be lost.
+        It may if its namespace owns the host, or if no owner is known. The rule is stricter if an
+        owner's attached route claims the host anyway: the detached route must then be in an owner's
+        namespace and ask for a protection.
         """
         tenants = self._inventory.remembered_tenants(host)
-        if host in shared:
+        if host in claimed_by_owners:
             return source.namespace in tenants and _protects(source)
         return source.namespace in tenants or not tenants
 
-    def _hold(
-        self, route: _Route, lost: Sequence[str], held: Mapping[str, Ingress], problem: Problem
+    def _keeping_claims(
+        self,
+        route: _Route,
+        detached_hostnames: Sequence[str],
+        kept: Mapping[str, Ingress],
+        problem: Problem,
     ) -> Iterator[Claim]:
-        """Warn about a detached route, and yield a claim that keeps each host in `held` as it is.
+        """Warn about a detached route, and yield a claim that keeps each host in `kept` as it is.
 
-        `lost` has the hostnames that no listener takes, and `problem` says why. Those that match no
-        host in `held` are recorded as refused. `held` gives each host the copy of the route that
-        claims it. If the route has no listed Gateway and nothing to keep, it is only recorded as
-        ignored.
+        `kept` maps each host to the copy of the route that claims it. `problem` says why no
+        listener takes `detached_hostnames`. A hostname that matches no kept host is recorded as
+        refused.
+
+        A route with nothing to keep and no Gateway in `pic:gateways` is only recorded as ignored.
         """
         source = route.source
         gateways = sorted(f"{it.namespace}/{it.name}" for _, it, _ in route.excluded if it)
-        if not gateways and not held:
+        if not gateways and not kept:
             self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
             return
         # The route gets no tunnel, and its Gateways stand in for an ingress class.
@@ -484,41 +500,49 @@ class RouteClaims:
         if not route.attached:
             self._notices.keep(selected.ingress.key, selected)
         self._notices.put(
-            Notice(problem.reason, source.about, problem.message, hosts=tuple(filter(None, lost)))
+            Notice(
+                problem.reason,
+                source.about,
+                problem.message,
+                hosts=tuple(filter(None, detached_hostnames)),
+            )
         )
-        for name in lost:
-            if not any(covers(name, host) for host in held):
+        for name in detached_hostnames:
+            if not any(covers(name, host) for host in kept):
                 self._reader.refused.append(RefusedClaim(source, name, problem))
-        for host, holder in held.items():
-            yield from self._reader.holding(replace(selected, ingress=holder), host, problem)
+        for host, route_copy in kept.items():
+            yield from self._reader.holding(replace(selected, ingress=route_copy), host, problem)
 
     def _live_hosts(
-        self, route: _Route, lost: Sequence[str], refusals: Sequence[Exclusion]
+        self, route: _Route, detached_hostnames: Sequence[str], exclusions: Sequence[Exclusion]
     ) -> Iterator[tuple[str, Ingress]]:
-        """Yield the live hosts that a detached route may still mean, each with the route.
+        """Yield each live host that may belong to a detached route, together with the route.
 
-        `lost` has the route's hostnames that no listener takes, and `refusals` says why. The route
-        may mean a host that it names, that its wildcard matches, or that it owns under another
-        name. For a host behind a Gateway, the route is a copy that names that Gateway.
+        A host may belong to the route if one of its hostnames or wildcards matches, or if the route
+        owns the host under another name. For a host behind a Gateway, the route is a copy that
+        names that Gateway. `exclusions` says why no listener takes `detached_hostnames`.
         """
         source, inventory = route.source, self._inventory
-        # A host that came from the hostname of a listener follows that listener.
-        is_refused_by_parent = not all(it.by_hostname for it in refusals)
+        # Wildcards count only if a parent refuses the whole route. If just a listener's hostname
+        # has changed, the hosts change with it.
+        is_refused_by_parent = not all(it.by_hostname for it in exclusions)
         patterns = list(filter(is_pattern, route.hostnames)) if is_refused_by_parent else []
         owned = inventory.owned_by(source.key)
-        candidates = [*owned, *self._behind_gateways] if patterns else []
-        meant = [live for name in lost for live in inventory.ours_for(name)]
-        meant += [it for it in candidates if any(covers(name, it.host) for name in patterns)]
+        for_wildcards = [*owned, *self._behind_gateways] if patterns else []
+        matched = [live for name in detached_hostnames for live in inventory.ours_for(name)]
+        matched += [it for it in for_wildcards if any(covers(name, it.host) for name in patterns)]
         # An annotation may have renamed the route's hosts, perhaps on a Gateway that is gone.
-        is_renamed = not any(covers(name, it.host) for name in route.hostnames for it in owned)
+        owns_no_named_host = not any(
+            covers(name, it.host) for name in route.hostnames for it in owned
+        )
         may_rename = is_refused_by_parent or not _HOST_RENAMING_ANNOTATIONS.isdisjoint(
             source.annotations
         )
-        if may_rename and is_renamed and not route.attached:
-            meant += owned
-        for live in meant:
+        if may_rename and owns_no_named_host and not route.attached:
+            matched += owned
+        for live in matched:
             gateway = next((it for it in live.sources if it.kind == names.GATEWAY), None)
-            if gateway and any(_may_name(it, gateway) for it in refusals):
+            if gateway and any(_may_be_from(it, gateway) for it in exclusions):
                 yield live.host, replace(source, gateway=gateway)
             elif live.namespace == source.namespace:
                 yield live.host, source
@@ -543,20 +567,24 @@ def _protects(source: Ingress) -> bool:
     )
 
 
-def _may_name(exclusion: Exclusion, owner: Owner) -> bool:
-    """Say whether the parent that refuses a route may be `owner`, the Gateway of a live host.
+def _may_be_from(exclusion: Exclusion, gateway: Owner) -> bool:
+    """Say whether an exclusion may come from `gateway`, the Gateway of a live host.
 
-    A parent whose Gateway is unknown may be any Gateway.
+    An exclusion whose Gateway is unknown may come from any Gateway.
     """
-    named = exclusion.gateway
-    place = owner.namespace, owner.name
-    # The owner's name may come from a label, so compare names in the form of a label value.
-    return named is None or (named.namespace, names.label_value(named.name)) == place
+    refusing = exclusion.gateway
+    namespace_and_name = gateway.namespace, gateway.name
+    # `gateway.name` may come from a label, so compare names in the form of a label value.
+    return (
+        refusing is None
+        or (refusing.namespace, names.label_value(refusing.name)) == namespace_and_name
+    )
 
 
 def _ignored(route: _Route) -> Stop | None:
     """Return why pic ignores an HTTPRoute; None if pic plans it."""
-    # Each parent that the settings list gives an exclusion, even if it takes the route.
+    # `excluded` has an item for each parent in `pic:gateways`, even for one that admits the route.
+    # So it is empty only if the route has no such parent.
     if not route.excluded:
         parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
         if not parents:
@@ -574,8 +602,8 @@ def _ignored(route: _Route) -> Stop | None:
 
 
 def _waiting(attached: Sequence[Attachment]) -> Problem | None:
-    """Return why no listener serves a host yet; None if one does, or if there is no listener."""
-    # `waiting` is empty where the host is served, and the empty string is the minimum.
+    """Return why a host is not served yet; None if any listener serves it, or none is attached."""
+    # `waiting` is the reason at one listener, or "" if that one serves the host. `min` prefers "".
     why = min((it.waiting for it in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
 
@@ -593,10 +621,10 @@ def whole_hosts(
     snapshot: Snapshot,
     notices: NoticeLog,
 ) -> Iterator[ClaimedHost]:
-    """Yield the hosts, each with an error on all claims if pic cannot expose one of its rules.
+    """Yield each host, with an error on all its claims if pic cannot expose one of its rules.
 
-    Without that rule, its requests would go to a more general rule. So a path that a header or a
-    filter protects would be public. Rules that set different headers are such an error too.
+    If pic left out only that rule, a more general rule would get its requests, and a protected path
+    could become public. It is also an error if the rules of a host set different headers.
 
     Args:
         claimed_hosts: Who gets each host.
