@@ -33,62 +33,64 @@ class AuditComparison:
     doubted: frozenset[ResourceId] = frozenset()
 
 
-def compare(planned: RunContext, earlier: Readings) -> AuditComparison:
+def compare(context: RunContext, audited: Readings) -> AuditComparison:
     """Compare a plan with the details that the watcher's audit has read of hosts earlier.
 
-    A host whose earlier reading differs from the plan is *doubted*. It is read again, and the plan
-    is made again from that.
+    If such a reading differs from the plan, the host is *doubted*: pic reads it again and plans
+    anew. `context` has the plan, and `audited` has the audit's readings.
     """
-    observed = with_readings(planned, _best_readings(planned, earlier))
-    doubted = _doubted(planned, observed)
+    with_audit = with_readings(context, _best_readings(context, audited))
+    doubted = _doubted(context, with_audit)
     if not doubted:
-        return AuditComparison(planned, observed)
-    del observed  # Two contexts at once would raise the watcher's peak of memory.
-    planned = read_in_detail(planned, doubted, DetailLevel.SETTINGS)
+        return AuditComparison(context, with_audit)
+    del with_audit  # Two contexts at once would raise the watcher's peak of memory.
+    context = read_in_detail(context, doubted, DetailLevel.SETTINGS)
     return AuditComparison(
-        planned, with_readings(planned, _best_readings(planned, earlier)), doubted
+        context, with_readings(context, _best_readings(context, audited)), doubted
     )
 
 
-def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]:
+def _doubted(context: RunContext, with_audit: RunContext) -> frozenset[ResourceId]:
     """Return the resources in which the audit has found something that the plan did not expect.
 
     That is a difference from the plan, or a change of the protection that others have set.
-    `planned` is the run's own context, and `observed` is the same with the audit's readings.
+    `context` is the run's own, and `with_audit` is the same with the audit's readings.
     """
-    if observed is planned:
+    if with_audit is context:
         return frozenset()
-    differing = {it.live.pangolin_id for it in observed.changes.updated}
+    differing = {it.live.pangolin_id for it in with_audit.changes.updated}
     # Only hosts that the plan has not read in detail can be doubted.
-    unread = {it.pangolin_id: it for it in planned.snapshot.live if not it.routing.is_read}
-    entries = planned.memory.register.hosts
+    unread = {it.pangolin_id: it for it in context.snapshot.live if not it.routing.is_read}
+    entries = context.memory.register.hosts
     doubted = set()
-    for live in observed.snapshot.live:
-        assumed = unread.get(live.pangolin_id)
+    for live in with_audit.snapshot.live:
+        remembered = unread.get(live.pangolin_id)
         # `access.why` is set if the audit could not find out who gets in.
-        if assumed is None or live.access.why or live.host not in entries:
+        if remembered is None or live.access.why or live.host not in entries:
             continue
         set_by_pic = entries[live.host].declared
-        others_differ = unmanaged.of(live.policy, set_by_pic) != unmanaged.of(
-            assumed.policy, set_by_pic
+        # `unmanaged.of` is the protection that someone other than pic has set.
+        others_changed_it = unmanaged.of(live.policy, set_by_pic) != unmanaged.of(
+            remembered.policy, set_by_pic
         )
-        if live.pangolin_id in differing or others_differ:
+        if live.pangolin_id in differing or others_changed_it:
             doubted.add(live.pangolin_id)
     return frozenset(doubted)
 
 
-def _best_readings(planned: RunContext, earlier: Readings) -> Readings:
-    """Return one reading for each resource: the run's own, or the audit's from `earlier`.
+def _best_readings(context: RunContext, audited: Readings) -> Readings:
+    """Return one reading for each resource: the run's own, or the audit's from `audited`.
 
-    The audit's is taken if the resource's row in Pangolin's list is unchanged since, and the run
-    has no reading, or only a less detailed one that agrees with it.
+    The audit's reading is older, so it counts only if the resource's row in Pangolin's list is
+    unchanged. It then fills a gap, or replaces a less detailed reading that agrees with it.
     """
-    published = planned.snapshot.published
+    published = context.snapshot.published
     if published is None:
         return {}
     best = dict(published.readings)
     for row in published.resources:
-        old, new = earlier.get(row.id), published.readings.get(row.id)
+        old, new = audited.get(row.id), published.readings.get(row.id)
+        # A reading's `question` has the row and the level of detail that it was read with.
         if old is None or not _is_same_row(old.question.row, row):
             continue
         if new is None or (old.question.level > new.question.level and _agree(old, new)):
@@ -102,8 +104,8 @@ def _is_same_row(old: PublicResource, new: PublicResource) -> bool:
 
 
 def _without_health(row: PublicResource) -> PublicResource:
-    """Return a row of Pangolin's list with the health of each target cleared."""
-    # The health of a target changes by itself, and reports take it from the newest list.
+    """Return a row of Pangolin's list with the health of each backend cleared."""
+    # The health of a backend changes by itself, and reports take it from the newest list.
     return replace(row, targets=tuple(replace(it, health="") for it in row.targets))
 
 

@@ -34,11 +34,12 @@ class Comparison:
     outside: tuple[OutsideExposure, ...] = ()
 
     def replanned(self, context: RunContext) -> "Comparison":
-        """Return the comparison with a context that was planned again, if its changes differ.
+        """Return the comparison with a newly planned context; `self` if the changes are equal.
 
-        In the review of a branch, deleting the last sources still counts as removing every host.
+        As in the first plan, a branch that deletes the last sources counts as removing every host.
         """
         before, changes = self.context.changes, context.changes
+        # `notices_before` is None if there is no branch.
         if self.notices_before is not None and _deletes_all_sources(context.snapshot, changes):
             changes = replace(changes, no_host_survives=True)
         if changes == before:
@@ -57,17 +58,19 @@ class Comparison:
             refusals=guard.refusals_of(changes, settings),
             acknowledgement=settings.acknowledge,
         )
-        # This gives the review the words of the stack's target.
+        # Make the review name hosts and tunnels as the stack's target does.
         review = reviews.of_stack(review, settings)
         review = replace(review, explainer=explanation_inputs.explainer(self.context))
         # Without a branch, all notices are shown.
         if self.notices_before is None:
             return review
         files = self.context.snapshot.files or FilesRead()
-        # The objects that the branch may change, and whose output pic cannot show.
+        # Objects that produce manifests, such as a HelmRelease, which the branch may change and pic
+        # cannot render.
         unrendered = tuple(
             it for it in files.unrendered if it.change is not ProducerChange.UNCHANGED
         )
+        # `outside` has the PangolinResources that the branch itself adds, changes or removes.
         review = replace(review, outside=self.outside, unrendered=unrendered)
         return reviews.hide_notices(review, self.notices_before)
 
@@ -82,15 +85,17 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
         SettingsError: Files cannot be read, or do not fit the flags.
         ClusterError: The cluster could not be read completely.
     """
-    after, proposal, _ = sources.proposed(config.settings)
-    context = gather(config, after, FullDecisionLog)
+    with_branch, proposal, _ = sources.proposed(config.settings)
+    context = gather(config, with_branch, FullDecisionLog)
     context = replace(context, plan=stack_config.with_remarks(context.plan, config.remarks))
-    # There is no branch.
+    # `before` has the objects without the branch, and is empty if there is no branch.
     if not proposal.before:
         return Comparison(stack, context)
     notices = set(config.remarks)
     for raw in proposal.before:
-        notices.update(gather(config, replace(after, snapshot=readers.assembled(raw))).plan.notices)
+        notices.update(
+            gather(config, replace(with_branch, snapshot=readers.assembled(raw))).plan.notices
+        )
     # The guard refuses changes that are marked with `no_host_survives`.
     if _deletes_all_sources(context.snapshot, context.changes):
         context = replace(context, changes=replace(context.changes, no_host_survives=True))
@@ -103,7 +108,9 @@ def _deletes_all_sources(snapshot: Snapshot, changes: Changes) -> bool:
     Kubernetes would then delete the hosts by itself, and a deployment would accept that. A review
     refuses it, because the branch may have lost its files by mistake.
     """
-    uids = {ingress.uid for ingress in snapshot.ingresses}
+    existing_uids = {ingress.uid for ingress in snapshot.ingresses}
     return not changes.planned_count and any(
-        uids.isdisjoint(owner.uid for owner in live.owners) for live in changes.removed
+        # None of the Ingresses that own this removed host exists any more.
+        existing_uids.isdisjoint(owner.uid for owner in live.owners)
+        for live in changes.removed
     )

@@ -51,9 +51,10 @@ class StackStatus:
         return self.rows.get(explained.live.key) if explained.live else None
 
     def chain(self, explained: Explanation) -> list[LinkResult]:
-        """Return the steps that a request takes on its way to a host's backend, with problems.
+        """Return what pic finds at each link between a visitor and a host's backend.
 
-        If the status comes from a snapshot file, a working step is shown as not checked.
+        A snapshot file (`is_recorded`) may be out of date, so a link that worked then is shown as
+        not checked.
         """
         row = self.row(explained)
         steps = self._chains.of(explained, row.problems if row else None)
@@ -80,15 +81,15 @@ def read(config: StackConfig, sources: Sources) -> StackStatus:
     """
     if sources.offline:
         return StackStatus(gather(config, sources, FullDecisionLog))
-    after, _, live = sources.proposed(config.settings)
-    objects = live.objects.get(RESOURCE, ())
-    # A live host is not at fault for lacking what only a branch asks for.
+    with_branch, _, unchanged = sources.proposed(config.settings)
+    objects = unchanged.objects.get(RESOURCE, ())
+    # A branch is not deployed yet, so live hosts are not compared with its plan.
     stack_status = status_of(
-        gather(config, after, FullDecisionLog), objects, by_plan=not sources.branch
+        gather(config, with_branch, FullDecisionLog), objects, by_plan=not sources.branch
     )
     if sources.snapshot or sources.branch:
         return replace(stack_status, is_recorded=bool(sources.snapshot))
-    return with_endpoints(stack_status, live.objects.get(SERVICE, ()))
+    return with_endpoints(stack_status, unchanged.objects.get(SERVICE, ()))
 
 
 def with_endpoints(stack_status: StackStatus, services: Sequence[Raw]) -> StackStatus:
@@ -121,13 +122,13 @@ def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
     return replace(stack_status, context=context, rows=detailed.rows)
 
 
-def explainer(context: RunContext, planned: RunContext | None = None) -> Explainer:
+def explainer(context: RunContext, next_run: RunContext | None = None) -> Explainer:
     """Return what explains each host of a context that was gathered with a `FullDecisionLog`.
 
     Args:
         context: All that was read.
-        planned: The context that the next `pic up` will have, if that reads fewer details. Only its
-            digests are offered for approval.
+        next_run: The context of the next `pic up`, if that reads fewer details than `context`.
+            Explanations offer only the digests that this run would accept.
     """
     log, memory = context.log, context.memory
     if not isinstance(log, FullDecisionLog):
@@ -136,6 +137,6 @@ def explainer(context: RunContext, planned: RunContext | None = None) -> Explain
     failing = (it for it in records.rows(context) if it.state == ReadyState.ERROR)
     errors = {(it.host, it.family): it.message for it in failing}
     hosts = memory.register.hosts
-    offered = {it.digest for it in (planned or context).plan.held}
-    unoffered = frozenset(it.digest for it in plan.held) - offered
-    return Explainer(snapshot, context.settings, plan, changes, log, hosts, errors, unoffered)
+    accepted_digests = {it.digest for it in (next_run or context).plan.held}
+    hidden_digests = frozenset(it.digest for it in plan.held) - accepted_digests
+    return Explainer(snapshot, context.settings, plan, changes, log, hosts, errors, hidden_digests)

@@ -56,8 +56,8 @@ def conditions(context: RunContext) -> dict[str, object]:
 def deep_read(plan: Plan) -> str | None:
     """Return when pic last read every host in detail; None without the Integration API.
 
-    A run stores this time in the register before it repairs what it has found, and in the output
-    `DEEP_READ` afterwards. If the two differ, the run was killed.
+    A run stores this time twice: in the register before it repairs hosts, and in the stack output
+    `DEEP_READ` afterwards. If the two times differ, the run was killed in between.
     """
     # `known` is what the register remembers of the organisation in Pangolin.
     return plan.register.known.read if plan.register and plan.register.known else None
@@ -69,16 +69,18 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
     Args:
         plan: What should exist.
         settings: They decide whether owner references are declared.
-        going: Objects that Kubernetes is deleting. The state keeps them until they are gone, so
-            that moment needs a run.
+        going: Objects that Kubernetes is deleting. Pulumi's state keeps them until they are gone.
+            The digest then changes, so that a run drops them from the state.
     """
     kind = settings.capabilities.host_kind
-    # Each part becomes text at once. All of them as objects would set the watcher's peak of memory.
+    # Turn each part into text right away. Keeping all as objects would raise the watcher's peak of
+    # memory.
     parts = [serialise.canonical(_declared(it, kind)) for it in plan.resources]
     parts += [serialise.canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.canonical(["going", *live.key]) for live in going]
     if plan.register is None:
-        # The outputs show a login from the dashboard, and only a register would notice a new one.
+        # The stack outputs show a login that was set in Pangolin's dashboard. Without a register,
+        # only this digest can notice a new one.
         parts += [f"login {it.host}" for it in plan.resources if it.unmanaged.has_login]
     text = serialise.canonical([installed_version(), settings.owner_references, parts])
     return hashlib.sha256(text.encode()).hexdigest()

@@ -88,35 +88,38 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
 
     Args:
         read: Reads the report.
-        ask: Asks one host for a path, as the result of `prober` does.
+        ask: Requests one path from one host. `prober` returns such a function.
         namespace: Only the hosts of this namespace; all if it is empty.
     """
     report = read()
-    wanted = [row for row in report.rows if row.host and row.is_in(namespace)]
-    rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in wanted}
-    chosen = rows_to_probe(report, namespace)
+    in_namespace = [row for row in report.rows if row.host and row.is_in(namespace)]
+    # Each row first says why it gets no request. An answer replaces that below.
+    rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in in_namespace}
+    to_probe = rows_to_probe(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        answers = pool.map(ask, [row.host for row in chosen], [row.path for row in chosen])
+        answers = pool.map(ask, [row.host for row in to_probe], [row.path for row in to_probe])
         rows |= {
-            row.key: _with_result(row, answer) for row, answer in zip(chosen, answers, strict=True)
+            row.key: _with_result(row, answer)
+            for row, answer in zip(to_probe, answers, strict=True)
         }
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
 
 
 def rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
     """Return the rows whose hosts get a request: HTTP hosts only, and at most `MOST_HOSTS`."""
+    # A row has no `path` if pic knows no path that the host serves.
     rows = (it for it in report.rows if it.host and it.path and not it.port)
     return [row for row in rows if row.is_in(namespace)][:MOST_HOSTS]
 
 
 def prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
     """Return a function that requests a path from a host over HTTPS, and classifies the answer."""
-    # The start of a body need only be long enough to recognise Traefik's "404 page not found".
-    policy = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
-    return partial(_ask, pool or http.pool(http.tls(common_name=True)), policy)
+    # At first, read only enough of a body to recognise Traefik's "404 page not found".
+    limits = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
+    return partial(_ask, pool or http.pool(http.tls(common_name=True)), limits)
 
 
-def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeResult:
+def _ask(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeResult:
     """Send one GET request to a host, and return what has answered.
 
     If the request fails, the outcome is NOTHING. That is inconclusive, because it does not show
@@ -125,13 +128,13 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeRes
     try:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
-        with closing(http.begin(pool, policy, request)) as answer:
+        with closing(http.begin(pool, limits, request)) as answer:
             if (
                 answer.status == 401
                 and answer.headers.get("WWW-Authenticate") == _BASIC_LOGIN_CHALLENGE
             ):
                 return ProbeResult(ProbeOutcome.LOGIN, "401, basic login")
-            start = http.next_bytes(answer, policy.largest)
+            start = http.next_bytes(answer, limits.largest)
             if answer.status == 200 and _is_placeholder(answer, start):
                 return ProbeResult(ProbeOutcome.NOTHING, "200, the placeholder of a private host")
             return classify_response(answer.status, answer.headers.get("Location", ""), start)
@@ -139,7 +142,7 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeRes
         root = error.root if isinstance(error, http.NoAnswerError) else error
         return ProbeResult(
             ProbeOutcome.NOTHING,
-            _reason(error, root, policy.timeouts),
+            _reason(error, root, limits.timeouts),
             is_inconclusive=True,
             is_unreachable=isinstance(root, socket.gaierror | ConnectionRefusedError),
         )
@@ -182,23 +185,24 @@ def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
     return ProbeResult(ProbeOutcome.BACKEND, str(code))
 
 
-def _reason(failure: Exception, error: BaseException, timeouts: http.Timeouts) -> str:
-    """Return in words why a request has failed. `error` is the root cause of `failure`."""
-    if isinstance(error, ssl.SSLCertVerificationError):
-        return f"its certificate is not valid: {error.verify_message}"
-    # `TooLateError` is the limit on the whole request, and not that on one read.
-    if isinstance(error, TimeoutError) and not isinstance(failure, http.TooLateError):
+def _reason(failure: Exception, cause: BaseException, timeouts: http.Timeouts) -> str:
+    """Return in words why a request has failed. `cause` is the root cause of `failure`."""
+    if isinstance(cause, ssl.SSLCertVerificationError):
+        return f"its certificate is not valid: {cause.verify_message}"
+    # One read has timed out. `TooLateError` would mean that the whole request took too long.
+    if isinstance(cause, TimeoutError) and not isinstance(failure, http.TooLateError):
         return f"no answer within {timeouts.read:g} s"
-    return str(error) or type(error).__name__
+    return str(cause) or type(cause).__name__
 
 
 def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
     """Return a status row with a probe's result, and an error if that contradicts its access.
 
-    The row also gets an error if a failed request fits the access, but cannot prove it.
+    An inconclusive result, such as a timeout, is an error too, because it proves no protection.
     """
     row = replace(row, probe=str(result))
-    # Rules may refuse this machine. So does a login that has no page, such as a basic one.
+    # A refusal is fine if the host has rules (`ruled`), which may refuse this machine, or a login
+    # without a page, such as basic authentication.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
     is_expected = result.kind in _EXPECTED.get(row.access, frozenset(ProbeOutcome))
     # A private host need not exist on the internet at all.
@@ -212,7 +216,7 @@ def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
 
 
 def _mismatch(row: StatusRow, result: ProbeResult) -> str:
-    """Return the message for a probe's result that the access of its host does not allow."""
+    """Return the message for a host whose answer to the probe contradicts its access level."""
     if (
         row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE)
         and result.kind is ProbeOutcome.BACKEND

@@ -19,7 +19,7 @@ MOST_NAMED = 5
 def wait_and_replan(
     context: RunContext, environment: Mapping[str, str], clock: Clock
 ) -> RunContext:
-    """Wait for the terminating objects that keep planned hosts waiting, and return a new context.
+    """Wait until the terminating objects in the way of planned hosts are gone, and plan again.
 
     pic does not wait for an object that has been terminating for long: its finalizers are stuck.
 

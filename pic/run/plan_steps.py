@@ -37,10 +37,12 @@ def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
 def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     """Return the snapshot in which only the given Ingresses and HTTPRoutes are sources.
 
-    The others move to the `unchosen` fields, because a proxy still serves them. `is_chosen` records
-    that a program has named the sources.
+    The others move to `unchosen`, or to `unchosen_unreadable` if they are malformed. pic still
+    needs them, because a proxy serves them. `is_chosen` records that a program has named the
+    sources.
     """
-    unreadable = tuple(
+    # Malformed objects stay in `unreadable` if they are chosen, or are of another kind.
+    still_unreadable = tuple(
         it
         for it in snapshot.unreadable
         if it.kind not in (INGRESS, HTTP_ROUTE) or Ref(it.kind, it.namespace, it.name) in sources
@@ -48,8 +50,10 @@ def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     return replace(
         snapshot,
         ingresses=tuple(it for it in snapshot.ingresses if it.about in sources),
-        unreadable=unreadable,
-        unchosen_unreadable=tuple(it for it in snapshot.all_unreadable if it not in unreadable),
+        unreadable=still_unreadable,
+        unchosen_unreadable=tuple(
+            it for it in snapshot.all_unreadable if it not in still_unreadable
+        ),
         is_chosen=True,
         unchosen=(
             *snapshot.unchosen,

@@ -35,7 +35,7 @@ class Poller:
 
     def __init__(self, context: RunContext, mode: ReadMode = ReadMode.REPORT) -> None:
         self._context, self._mode = context, mode
-        self._recent: Mapping[ResourceId, HostReading] = {}
+        self._reusable_readings: Mapping[ResourceId, HostReading] = {}
 
     def read(self) -> StatusReport:
         """Ask the operator or Pangolin again, and return the status report of the stack's hosts.
@@ -52,25 +52,26 @@ class Poller:
         listed = _listed_again(context, target)
         rows = listed.published.resources if listed.published else ()
         written = {it.host for it in context.changes.written}
-        # The hosts that the run has written are read with all that pic sets.
+        # For the hosts that the run has written, also read the backends and access.
         read_options = ReadOptions(
             self._mode, {it.id: DetailLevel.SETTINGS for it in rows if it.host in written}
         )
         detail_reader = replace(
-            context.detail_reader, read_options=read_options, recent=self._recent
+            context.detail_reader, read_options=read_options, recent=self._reusable_readings
         )
         current = gather(context.config, Reading(listed, context.transport, detail_reader))
-        if why := current.snapshot.unread.get(target.name):
-            raise why.error
+        if failure := current.snapshot.unread.get(target.name):
+            raise failure.error
         found = report(current)
-        self._recent = reusable_readings(current, found)
+        self._reusable_readings = reusable_readings(current, found)
         return found
 
 
 def reusable_readings(context: RunContext, found: StatusReport) -> dict[ResourceId, HostReading]:
     """Return the details of hosts that the next poll can reuse instead of reading them again.
 
-    A host is left out if it has a problem whose end only a new reading of its details would show.
+    A host with a problem in its resource or protection is left out, because only a new reading
+    shows whether that problem has ended.
     """
     published = context.snapshot.published
     readings = dict(published.readings) if published else {}
@@ -89,8 +90,8 @@ def report(
 
     Args:
         context: What was read and planned.
-        objects: The live PangolinResources, with their status. Without them, a row has only the
-            phase of what the operator says.
+        objects: The live PangolinResources, with their status. Without them, a row shows only
+            the operator's phase, such as `Creating`.
         by_plan: Whether to report what a host lacks of the plan.
     """
     plan = context.plan if by_plan else Plan()
@@ -102,7 +103,7 @@ def report(
 
 
 def still_published(context: RunContext, lives: Collection[LiveResource]) -> tuple[str, ...]:
-    """Return the hosts of those given resources that Pangolin still has.
+    """Ask Pangolin which of the given resources still exist, and return their hosts.
 
     Raises:
         TargetError: Pangolin does not answer.
@@ -116,7 +117,7 @@ def _operator_report(context: RunContext) -> StatusReport:
     objects = listing.read_resources(context.transport, context.settings)
     lives = []
     for raw in objects:
-        # The report has a row for an object that cannot be read.
+        # Skip a malformed object here. `report` gets all objects, and gives it a row anyway.
         with suppress(MalformedError):
             lives.append(pangolin.live_resource(raw))
     snapshot = replace(context.snapshot, live=tuple(lives))
@@ -131,11 +132,11 @@ def _listed_again(context: RunContext, target: Target) -> Snapshot:
     """
     snapshot = context.snapshot
     raw = target.read(RawSnapshot(), context.settings, context.detail_reader.environment or {})
-    if why := raw.unread.get(target.name):
-        raise why.error
+    if failure := raw.unread.get(target.name):
+        raise failure.error
     registers = dict(snapshot.registers or {})
     if context.plan.register:
-        # The run that is waiting has just written this register.
+        # The run has written the planned register since it took the snapshot.
         registers[context.config.label] = context.plan.register
-    unread = {name: why for name, why in snapshot.unread.items() if name != target.name}
+    unread = {name: failure for name, failure in snapshot.unread.items() if name != target.name}
     return replace(snapshot, registers=registers, published=raw.published, unread=unread)

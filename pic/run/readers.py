@@ -86,7 +86,7 @@ class Reading:
     observed: bool = False
 
     def read(self, settings: Settings) -> "Reading":
-        """Return this reading again, so that an earlier reading can serve as a `SnapshotReader`."""
+        """Return this object unchanged, so that it can serve as a `SnapshotReader`."""
         del settings
         return self
 
@@ -109,7 +109,8 @@ class Reading:
             # A review may lack the permission to read Secrets. A deployment must have it.
             return self.detail_reader.deploys
         # A Secret that a branch or a program will create is not missing.
-        return not secret.problem or key not in self.detail_reader.future_secrets
+        will_exist = key in self.detail_reader.future_secrets
+        return not (secret.problem and will_exist)
 
 
 class SnapshotReader(Protocol):
@@ -157,7 +158,8 @@ def with_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
         return raw
     from pic.snapshot.files import default_class  # noqa: PLC0415 - no deployment needs it
 
-    # pic's annotations are stripped, because a deployment of this stack would not read them.
+    # Strip pic's annotations from the classes, because a deployment of this stack does not list
+    # IngressClasses, and would not see them.
     bare = list(map(default_class.bare, classes))
     return replace(raw, objects={**raw.objects, INGRESS_CLASS: bare})
 

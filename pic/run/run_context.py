@@ -64,7 +64,7 @@ class RunContext:
 
     @property
     def memory(self) -> Memory:
-        """The register and the other records of earlier runs, taken from the present snapshot."""
+        """What pic remembers of earlier runs, from the register and the state in the snapshot."""
         return plan_steps.memory_of(self.config, self.snapshot)
 
     @property
@@ -107,7 +107,7 @@ class RunContext:
 
     @property
     def partly_unread(self) -> dict[str, TargetError]:
-        """The targets that answered but withheld something that a host needs, with the reason."""
+        """The targets that answered but left out something that a host needs, with the error."""
         return {it.target: it.error for it in self.plan.unread if it.partly}
 
 
@@ -129,11 +129,11 @@ def gather(
     """
     reading = source.read(config.settings)
     snapshot = reading.snapshot
-    # A new snapshot still lacks the names of the servers that pic itself depends on, the marks on
-    # the stack's own hosts, and the Secrets.
+    # Complete a new snapshot: add the host names of the API server and of Pulumi's backend, mark
+    # the stack's own hosts, and read the Secrets.
     if not reading.observed:
-        reached = servers.of(reading.transport, reading.detail_reader.environment)
-        snapshot = replace(snapshot, servers={**snapshot.servers, **reached})
+        server_names = servers.of(reading.transport, reading.detail_reader.environment)
+        snapshot = replace(snapshot, servers={**snapshot.servers, **server_names})
         snapshot = reading.with_secrets(
             plan_steps.with_ownership(config, snapshot), config.settings
         )
@@ -192,11 +192,11 @@ def only_protection(context: RunContext) -> RunContext:
 
 
 def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunContext:
-    """Read the full settings of the given live hosts, and return the context planned again.
+    """Read the backends and access of the given live hosts, and return the context planned again.
 
-    A run can declare a live host only if it has read more than the host's row in Pangolin's list.
+    Pangolin's list shows only a part of them, and a run needs all to declare a live host.
     """
-    # A host whose paths (`routing`) were read has been read at this level already.
+    # If `routing` (the paths) is read, the backends and access were read along with it.
     return read_in_detail(
         context, [it.pangolin_id for it in lives if not it.routing.is_read], DetailLevel.SETTINGS
     )
@@ -217,21 +217,21 @@ def read_in_detail(
 
 
 def as_pic_up_plans(context: RunContext) -> RunContext:
-    """Return the context planned again from only those details that `pic up` would read.
+    """Return the context with the plan that `pic up` would make.
 
-    A report reads more, which can change the digest of a held change. `pic up` accepts only the
-    digests of the plan that is returned here.
+    A report reads more details of hosts than `pic up` does, which can change the digest of a held
+    change. `pic up` accepts only the digests of its own plan.
     """
     published = context.snapshot.published
     if published is None:
         return context
-    # The readings are dropped from the snapshot, and those that `pic up` needs are taken from
-    # `recent` without a new request.
+    # Start from a snapshot without readings. The reader takes the readings that `pic up` needs from
+    # its cache, `recent`, and sends no new request.
     detail_reader = replace(
         context.detail_reader, read_options=ReadOptions(), recent=published.readings
     )
-    listed = with_readings(context, {}).snapshot
-    return _planned_again(replace(context, detail_reader=detail_reader), listed)
+    without_readings = with_readings(context, {}).snapshot
+    return _planned_again(replace(context, detail_reader=detail_reader), without_readings)
 
 
 def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading]) -> RunContext:
@@ -269,7 +269,7 @@ def list_published(context: RunContext) -> Sequence[PublicResource]:
 
 def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
     """Return the context with a new plan for a snapshot, after reading the details it needs."""
-    # `observed` says that the snapshot already marks the stack's own hosts and records.
-    reading = Reading(snapshot, context.transport, context.detail_reader, observed=True)
-    new = gather(context.config, reading, type(context.log))
+    # The stack's own hosts and records are marked already, so `observed` makes `gather` skip that.
+    source = Reading(snapshot, context.transport, context.detail_reader, observed=True)
+    new = gather(context.config, source, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)

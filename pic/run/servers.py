@@ -30,7 +30,7 @@ def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str,
 
 def _backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
     """Yield the network addresses of Pulumi's state backend; none for a local folder."""
-    # A program runs in the folder that `main` names, which may be below its project file.
+    # Pulumi may start a program in a subfolder (`main` in Pulumi.yaml), so search upwards.
     folders = Path.cwd(), *Path.cwd().parents
     projects = (it for it in folders if any((it / name).is_file() for name in PROJECT_FILES))
     try:
@@ -39,7 +39,8 @@ def _backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
             url = _PULUMI_CLOUD
         parts = urlsplit(url)
     except (ValueError, RuntimeError, OSError):
-        # A review needs no backend, nor a home folder. Whatever opens the backend reports this.
+        # A review must work without a backend or a home folder. Code that opens the backend reports
+        # these errors.
         return
     query = dict(parse_qsl(parts.query))
     if parts.scheme in ("http", "https"):

@@ -47,25 +47,30 @@ class Sources:
         """Read the cluster or its snapshot file, and apply the manifest files of the branch.
 
         Returns:
-            The snapshot with the files applied, what the files change, and the unchanged objects.
+            The parsed snapshot with the files applied, the proposal that says what the files
+            change, and the cluster's raw objects without the files.
         """
         if self.snapshot:
-            from pic.snapshot import snapshot_file  # noqa: PLC0415 - it knows every target and kind
+            from pic.snapshot import snapshot_file  # noqa: PLC0415 - it imports every target
 
             transport, detail_reader = readers.NO_CLUSTER, readers.NO_DETAIL_READER
-            live = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
+            unchanged = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
             # Add the address of Pulumi's state backend, which the job that wrote the file may not
             # have known.
-            live = replace(
-                live, servers={**servers.of(transport, self.environment), **live.servers}
+            unchanged = replace(
+                unchanged, servers={**servers.of(transport, self.environment), **unchanged.servers}
             )
         else:
             transport = listing.connect(settings, self.environment)
             detail_reader = DetailReader(self.environment)
-            live = readers.read(transport, settings, self.environment)
+            unchanged = readers.read(transport, settings, self.environment)
             if self.branch:
-                live = readers.with_classes(live, transport)
-        proposal = propose(live, self.branch, settings)
+                unchanged = readers.with_classes(unchanged, transport)
+        proposal = propose(unchanged, self.branch, settings)
         # A Secret that the branch adds must not count as missing.
         detail_reader = replace(detail_reader, future_secrets=proposal.new_secrets)
-        return Reading(readers.assembled(proposal.after), transport, detail_reader), proposal, live
+        return (
+            Reading(readers.assembled(proposal.after), transport, detail_reader),
+            proposal,
+            unchanged,
+        )

@@ -45,25 +45,26 @@ class StackConfig:
 
 
 def stack_label(stack: str) -> str:
-    """Return the value of the stack label of a stack of this project."""
+    """Return the label value that marks a stack's objects: the project and the stack's name."""
     return label_value(f"{PROJECT}.{short_name(stack)}")
 
 
 def derived_id(cluster_id: str, namespace: str, stack: str) -> str:
-    """Return the id of a stack that a pod has created. Its hosts and records carry this id.
+    """Return a stack's id, computed from its cluster, namespace and name.
 
-    It is stored nowhere, so no lost volume and no upgrade can change it.
+    It is for a stack that pic sets up by itself, as in the watcher's pod. The stack's hosts and
+    records carry the id. It is stored nowhere, so a lost volume or an upgrade cannot change it.
     """
     return hashlib.sha256(f"{cluster_id}/{namespace}/{short_name(stack)}".encode()).hexdigest()[:16]
 
 
 def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
-    """Return the name of the only stack of a project, with the organization that Pulumi would use.
+    """Return the name of a project's only stack.
 
-    If one of Pulumi's variables selects the stack, its value is returned, which may be `org/name`.
+    If PULUMI_OPTION_STACK or PULUMI_STACK is set, its value is returned, which may be `org/name`.
 
     Raises:
-        SettingsError: The project has no stack, or more than one, or Pulumi would take another.
+        SettingsError: The project has no stack, or more than one, or a variable names another.
     """
     names = stacks(root)
     if len(names) == 1:
@@ -130,7 +131,10 @@ def load(
 
 
 def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) -> StackConfig:
-    """Return the configuration of a stack; without a name, the objects of every stack are ours."""
+    """Return the configuration of a stack.
+
+    If `stack` is None, the objects of every stack count as ours.
+    """
     label = stack_label(stack or OFFLINE_STACK)
     # The label of the stack in `pic:adoptFrom`, whose objects this stack takes over.
     earlier = stack_label(settings.adopt_from) if settings.adopt_from else ""

@@ -40,36 +40,36 @@ LOG: Warn = partial(logs.log, logs.WARN)
 def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> RunContext:
     """Record the hosts that a run will write as unconfirmed, and return the context to declare.
 
-    If the record cannot be written or has no room for a host, the host's entry in the register of
-    the returned context is marked as unconfirmed instead.
+    If the record of writes cannot be stored, or has no room for a host, the returned context marks
+    that host as unconfirmed in its planned register instead.
 
     Args:
         context: What the run has planned, and the guard has allowed.
-        warn: Is told if the record cannot be written.
-        keeps_reasons: Whether to keep why these hosts failed earlier. A plain `pulumi up` may be
-            ended before it calls `end`, and an old reason would then look like a new one.
+        warn: Gets a message if the record cannot be written.
+        keeps_reasons: Whether to keep the reasons of these hosts' earlier failures. False suits a
+            plain `pulumi up`: it may never call `end`, and an old reason would then look new.
     """
     memory, changes = context.memory, context.changes
-    begun = {it.host: _access_to_clear(it, memory) for it in changes.written}
+    to_clear_by_host = {it.host: _access_to_clear(it, memory) for it in changes.written}
     writes = memory.writes
     # A write can give a lock a new id, so the known ids of these resources are dropped.
     rewritten = {it.live.pangolin_id for it in changes.rewritten}
     writes = replace(
         writes,
-        unconfirmed={**writes.unconfirmed, **begun},
+        unconfirmed={**writes.unconfirmed, **to_clear_by_host},
         lock_ids={number: it for number, it in writes.lock_ids.items() if number not in rewritten},
     )
     reasons = _earlier_failures(context, () if keeps_reasons else changes.names)
     context = _store_if_changed(context, reasons, writes, warn)
     # The ConfigMap has a size limit, so it may hold only a part of the record.
     stored = failures.fitted(context.snapshot.writes.get(context.config.label, NO_WRITES))
-    # `is_all` says that the hosts were too many to name. The record then counts every host as
-    # unconfirmed, with no access to clear.
-    default = NO_ACCESS if stored.is_all else None
+    # If the hosts were too many to name (`is_all`), the record counts every host as unconfirmed,
+    # but cannot say which access settings to clear.
+    if_not_named = NO_ACCESS if stored.is_all else None
     unrecorded = {
         host: it
-        for host, it in begun.items()
-        if not stored.is_stored or stored.unconfirmed.get(host, default) != it
+        for host, it in to_clear_by_host.items()
+        if not stored.is_stored or stored.unconfirmed.get(host, if_not_named) != it
     }
     return _marked_in_register(context, unrecorded)
 
@@ -82,14 +82,14 @@ def _access_to_clear(resource: Resource, memory: Memory) -> Access:
     """
     entry = memory.register.hosts.get(resource.host)
     deployed = access.as_json(entry.access if entry else NO_ACCESS)
-    earlier = access.as_json(memory.access_to_clear(resource.host))
-    asked = access.as_json(resource.spec.access)
-    rewritten = {it: asked[it] for it in asked if it in deployed or it in earlier}
-    return only_empty(earlier | rewritten)
+    left_to_clear = access.as_json(memory.access_to_clear(resource.host))
+    planned = access.as_json(resource.spec.access)
+    new_values = {it: planned[it] for it in planned if it in deployed or it in left_to_clear}
+    return only_empty(left_to_clear | new_values)
 
 
 def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> RunContext:
-    """Return the context in whose planned register the given hosts are marked as unconfirmed.
+    """Return the context with the given hosts marked as unconfirmed in the planned register.
 
     `to_clear` has those hosts, each with the access settings that its write has to clear.
     """
@@ -98,8 +98,8 @@ def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> 
         return context
     hosts = dict(register.hosts)
     for host, entry in register.hosts.items():
-        # The mark replaces the entry's hash of what was deployed. An entry without a hash needs no
-        # mark, because its live object shows all of the host.
+        # The mark replaces the entry's hash of what was deployed. An operator's host has no
+        # hash. It needs no mark, because its PangolinResource shows everything that was deployed.
         if entry.spec_hash and host in to_clear:
             hosts[host] = replace(entry, spec_hash=hash_marking_unconfirmed(to_clear[host]))
     return replace(context, plan=replace(context.plan, register=replace(register, hosts=hosts)))
@@ -119,7 +119,7 @@ def end(
         context: The result of `begin`, or the context of a run with nothing to do.
         failed: Why changes failed, by host or record.
         done: The hosts and records that the engine is known to have written or deleted.
-        warn: Is told if the record cannot be written.
+        warn: Gets a message if the record cannot be written.
         is_whole: Whether the run has tried every change.
     """
     changes, done = context.changes, set(done).difference(failed)
@@ -128,9 +128,9 @@ def end(
     writes = context.memory.writes
     # Hosts can be confirmed only if Pangolin has answered.
     if not context.snapshot.hosts_unread:
-        # The engine gets no host before it has written the register.
-        is_registered = is_whole or bool(done) or not changes.register
-        writes = _still_unconfirmed(context, done, is_registered=is_registered)
+        # The engine writes the register first, so any finished host shows that it is written.
+        wrote_register = is_whole or bool(done) or not changes.register
+        writes = _still_unconfirmed(context, done, wrote_register=wrote_register)
     _store_if_changed(context, earlier_failures | _failed_changes(context, failed), writes, warn)
 
 
@@ -141,14 +141,14 @@ def end_destroy(context: RunContext, failed: Mapping[str, str], *, is_whole: boo
 
 
 def _still_unconfirmed(
-    context: RunContext, done: Collection[str], *, is_registered: bool
+    context: RunContext, done: Collection[str], *, wrote_register: bool
 ) -> Writes:
     """Return the record of writes after a run: the hosts still unconfirmed, and the lock ids.
 
     Args:
         context: What the run has planned.
         done: The hosts that the engine has written or deleted.
-        is_registered: Whether the engine has written the planned register.
+        wrote_register: Whether the engine has written the planned register.
     """
     memory = context.memory
     writes, changing = memory.writes, context.changes.names
@@ -161,7 +161,7 @@ def _still_unconfirmed(
     def is_unconfirmed(host: str) -> bool:
         """Say whether the live host may still differ from its entry in the register."""
         resource, live = planned.get(host), lives.get(host)
-        # An earlier write was to clear a setting, such as a password, and that may still be set.
+        # A setting that an earlier write had to clear, such as a password, may still be set.
         if (
             resource
             and live
@@ -171,12 +171,14 @@ def _still_unconfirmed(
         if host in done:
             # A host with a password or PIN is confirmed only once pic knows the ids of those locks.
             return bool(resource and resource.spec.access.locks) and host not in new_ids
-        if host in changing or not is_registered:
+        if host in changing or not wrote_register:
             return True
-        # A host that matches the plan is confirmed, unless pic has not read all of it.
+        # The host matches the plan, but stays unconfirmed if pic has not read its paths, or could
+        # not read its access (`why` has the reason).
         return live is not None and (not live.routing.is_read or bool(live.access.why))
 
     hosts = set(writes.unconfirmed)
+    # `is_all` says that the hosts were too many to name, so every host counts as unconfirmed.
     if writes.is_all:
         hosts.update(memory.register.hosts)
     # A host that was not written keeps the known ids of the locks that it still has.
@@ -193,17 +195,20 @@ def _still_unconfirmed(
 
 
 def _read_lock_ids(
-    context: RunContext, locked: Collection[Resource], lives: Mapping[str, LiveResource]
+    context: RunContext, locked: Collection[Resource], own_lives: Mapping[str, LiveResource]
 ) -> dict[str, tuple[ResourceId, dict[str, int]]]:
     """Ask Pangolin which ids it gave to the passwords and PINs of hosts that were just written.
 
-    `locked` are those hosts, and `lives` has the stack's own live resources by host.
+    `locked` are those hosts, and `own_lives` has the stack's own live resources by host.
 
     Returns:
         For each host, the id of its resource and the id of each lock.
     """
     locks = {it.host: it.spec.access.locks for it in locked}
-    ids_of_others = {it.pangolin_id for it in context.snapshot.live if it is not lives.get(it.host)}
+    # Another resource may have the same host name as one of ours.
+    ids_of_others = {
+        it.pangolin_id for it in context.snapshot.live if it is not own_lives.get(it.host)
+    }
     found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):
@@ -215,14 +220,14 @@ def _read_lock_ids(
 
 
 def _failed_changes(context: RunContext, failed: Mapping[str, str]) -> dict[str, str]:
-    """Return the shortened reason of each failure that belongs to a planned change, by name."""
+    """Return the shortened reason of each failure, by host or record, if its change was planned."""
     return {name: failed[name][: failures.LONGEST] for name in context.changes.names & {*failed}}
 
 
 def _earlier_failures(context: RunContext, besides: Collection[str]) -> dict[str, str]:
     """Return the recorded failures of changes that are still pending, except those in `besides`."""
     before = context.snapshot.failures.get(context.config.label, {})
-    # What is pending in a target that was not read is unknown.
+    # If a target was not read, pic cannot tell what is pending, and keeps every failure.
     pending = before.keys() if context.changes.unread else context.changes.names
     # Earlier releases stored names that end in `BEGUN` here. Those are no failures.
     return {
@@ -244,7 +249,8 @@ def _store_if_changed(
     before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)
     same_writes = writes == replace(before, is_stored=True)
     is_same = same_writes and reasons == snapshot.failures.get(label, {})
-    # A record that was rebuilt from the state is stored only by a run that has other work too.
+    # `is_stored` is false if part of the record came from Pulumi's state. Such a record is stored
+    # even if unchanged, but only by a run that has other work to do.
     if is_same and (before.is_stored or not context.changes.needs_run):
         return context
     if not register_namespace(context.settings) or snapshot.registers is None:
@@ -322,6 +328,6 @@ def _failure_notices(context: RunContext, failed: Mapping[str, str]) -> Iterator
 
 
 def unexplained() -> str:
-    """Return the advice to record as the reason of a failure if Pulumi does not tell the reason."""
+    """Return the advice that is recorded for a failure when Pulumi gives no reason."""
     advice = "see the output of pulumi up for the reason"
     return advice if wording.is_component() else f"{advice}, or {wording.step(Deploy())}"

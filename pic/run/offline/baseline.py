@@ -42,16 +42,17 @@ class Baseline:
         return tuple(sorted(refused - asked))
 
     def deployed_in(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
-        """Return a snapshot of files in which the base's hosts, records and register are live."""
+        """Return the snapshot as if the base were deployed, with hosts, records and register."""
         register = replace(self.plan.register or Register(), status=RegisterStatus.READ)
         hosts = [
             registry.of_hosts(self._settings).as_deployed(resource, number, self._settings)
             for number, resource in enumerate(self.plan.resources, 1)
         ]
-        # An operator's hosts are objects in the cluster. An observed host is one in Pangolin.
+        # `is_observed` is true for a host of the Integration API, and false for an operator's
+        # object.
         objects = tuple(it for it in hosts if not it.is_observed)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
-        # A target forgets what it has not read itself, so its contents are added afterwards.
+        # `with_ownership` drops the hosts and records that no target has read, so they come later.
         snapshot = plan_steps.with_ownership(config, snapshot)
         live = (*snapshot.live, *(it for it in hosts if it.is_observed))
         records = None

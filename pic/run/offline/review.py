@@ -53,7 +53,7 @@ class Compared:
 
 
 def compare(applied: Applied, settings: SideSettings) -> Compared:
-    """Return the branch's plan, as the guard judges it if the base commit is deployed.
+    """Return the branch's plan, made as if the base commit were deployed.
 
     `applied` has the objects without the branch (`before`) and with it (`after`).
     """
@@ -70,12 +70,14 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     context = _without_digests(gather(branch, Reading(after, observed=True), FullDecisionLog))
     # The review hides the notices that the base has too.
     base_notices = set(map(_without_remedy, baseline.plan.notices))
-    untouched = (it for it in context.plan.notices if it.about not in applied.touched)
-    if any(it.host and it not in base_notices for it in untouched):
-        # Some notices have other words once their host is deployed.
+    about_untouched = (it for it in context.plan.notices if it.about not in applied.touched)
+    if any(it.host and it not in base_notices for it in about_untouched):
+        # A notice about an untouched object looks new, perhaps only because its wording differs for
+        # a live host. So also collect the notices that the base has once it is deployed.
         again = plan_steps.plan_for(base, baseline.deployed_in(base, before))
         base_notices.update(map(_without_remedy, again.notices))
-    # An old problem may be the reason why a change of the branch has no effect.
+    # Old notices about objects that the branch touches stay visible, because they may explain why
+    # its change has no effect.
     hidden = frozenset(it for it in base_notices if it.about not in applied.touched)
     plan = stack_config.with_remarks(context.plan, settings.notices)
     context = replace(context, plan=plan, changes=_without_empty_lists(context.changes))
@@ -89,6 +91,7 @@ def review_of(compared: Compared, settings: SideSettings) -> Review:
     It has no refusals, because a refusal depends on the whole stack.
     """
     review = compared.comparison.review
+    # A notice is `urgent` if the settings differ in a way whose effect files cannot show.
     changes_settings = any(it.urgent for it in settings.notices)
     return replace(
         review,

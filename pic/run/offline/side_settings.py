@@ -70,10 +70,10 @@ class SideSettings:
 
 
 def load(sides: Sides, choice: Choice) -> SideSettings:
-    """Return the settings of base and branch. A side without a file uses the other side's file.
+    """Return the settings of the base and of the branch, with notices on how they differ.
 
-    If neither side has a file, both get the default settings for the Integration API. Otherwise the
-    notices say which settings the branch changes, or that only one side has the file.
+    If only one side has a settings file, both sides use that file. If neither has one, both get the
+    default settings for the Integration API.
 
     Raises:
         SettingsError: A file is wrong, or it is not clear which stack the user means.
@@ -141,11 +141,13 @@ def _project_folders(sides: Sides) -> tuple[Path, Path] | None:
             return on_base, folder
         if not stacks(folder):
             continue
-        # Without stack files, the base's folder counts only if the base is a whole checkout.
-        is_whole = sides.commit or folder == start or (sides.base_root / ".git").exists()
-        if on_base and is_whole:
+        # Only the branch has stack files here. The base's folder still counts if the base has the
+        # same layout: it is a commit or a checkout, or this is the folder of the manifests.
+        has_same_layout = sides.commit or folder == start or (sides.base_root / ".git").exists()
+        if on_base and has_same_layout:
             return on_base, folder
-        # The base may be a copy of the manifests alone, or have them under another name.
+        # The base may be a copy of the manifests alone, or a renamed folder. So look for stack
+        # files above it, and fall back to the branch's folder.
         return next(filter(stacks, _upwards(sides.base_root)), folder), folder
     return None
 
@@ -186,7 +188,7 @@ def _only_on(side: str, path: Path) -> Notice:
 def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
     """Yield a notice for each setting that the branch changes.
 
-    The notice is a warning if the setting's effect depends on more than the files, as with
+    The notice is a warning if a review of files cannot show the full effect of the change, as with
     `targets` or a limit of the guard.
     """
     for row in FIELDS:

@@ -13,9 +13,10 @@ from pic.snapshot.files.applied import Applied
 
 
 def with_missed_changes(applied: Applied, settings: Settings) -> Applied:
-    """Return a review's objects, with a remark on each change that the default settings ignore.
+    """Return the objects of a review, with a list of the changes that the settings ignore.
 
-    The remarks go into `unrendered`, the list of objects whose effect the review cannot show.
+    Without a settings file, a review ignores HTTPRoutes, for example. Such changed objects are
+    added to `unrendered`, the list of objects whose effect the review cannot show.
     """
     old, new = applied.before.files or FilesRead(), applied.after.files or FilesRead()
     files = replace(new, unrendered=(*new.unrendered, *_missed(old, new, settings)))
@@ -31,18 +32,18 @@ def _missed(old: FilesRead, new: FilesRead, settings: Settings) -> Iterator[Unre
         before, after = old.annotated.get(about), new.annotated.get(about)
         if before == after:
             continue
-        if key := _missing_setting(before or {}, settings) or _missing_setting(
-            after or {}, settings
-        ):
+        key = _missing_setting(before or {}, settings) or _missing_setting(after or {}, settings)
+        if key:
             yield Unrendered(about, ProducerChange.CHANGED, setting=key)
 
 
 def _missing_setting(body: Raw, settings: Settings) -> str:
-    """Return the name of a setting that an object's annotations need and lack; empty for none."""
+    """Return the setting that must be on for an object's annotations to work; empty for none."""
     kind, keys = text(body.get("kind")), unused.our_keys(body)
     dns_keys = [it for it in keys if it.startswith(names.DNS_PREFIX)]
     if dns_keys and not settings.capabilities.records:
         return "targets"
+    # The object has only DNS annotations, which need none of the settings below.
     if len(dns_keys) == len(keys):
         return ""
     if kind in (names.HTTP_ROUTE, names.GATEWAY) and not settings.gateways:

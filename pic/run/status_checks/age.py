@@ -22,10 +22,11 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     # Besides the block and the rules, only the parts that annotations set count.
     parts = sorted({Part.BLOCKED, Part.RULES, *host.requested.policy.managed})
     access = [_with_time(live.knowledge(part), now) for part in parts]
-    # A port has no paths, and the list of resources shows its backend.
+    # A port has no paths, and Pangolin's list shows its backend. `Knowledge()` means read.
     paths = _with_time(Knowledge() if live.port else live.routing, now)
-    row = replace(row, knowledge={"access": _weakest(access), "paths": paths})
+    row = replace(row, knowledge={"access": _least_certain(access), "paths": paths})
     times = [it.at for it in (*access, paths) if it.basis is not Basis.UNKNOWN]
+    # The age needs the present time, and a time for every fact that is known.
     if not (now and times and all(times)):
         return row
     age = int((moment(now) - moment(min(times))).total_seconds())
@@ -39,6 +40,7 @@ def _with_time(knowledge: Knowledge, now: str) -> Knowledge:
     return knowledge
 
 
-def _weakest(parts: Iterable[Knowledge]) -> Knowledge:
-    """Return the least certain knowledge: unknown before remembered before read, oldest first."""
+def _least_certain(parts: Iterable[Knowledge]) -> Knowledge:
+    """Return the least certain knowledge, and the oldest if several are equally certain."""
+    # `Basis` lists read, remembered and unknown in that order, so the highest index must win.
     return min(parts, key=lambda it: (-list(Basis).index(it.basis), it.at))

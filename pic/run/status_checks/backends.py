@@ -41,7 +41,8 @@ class Backends:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
         virtual_host = self.virtual_host(host)
         link = Link.PROXY if virtual_host or host.entry.proxy else Link.SERVICE
-        # Planning may have reported the backend already. `repeats` lets reports show that once.
+        # First the missing backends that planning has found. `repeats` names the notice, so that
+        # reports do not show the same message twice.
         notices = host.notices_with(*NO_BACKEND)
         for notice in notices:
             advice = (
@@ -50,23 +51,25 @@ class Backends:
             yield HostProblem(
                 link, ReadyState.ERROR, notice.message, advice=advice, repeats=notice.stop
             )
-        # Planning does not look at the backends of a host that it keeps for another reason.
+        # Planning may have stopped at another error before it reached the backends, so check them.
         if not notices:
-            for message in self._of_targets(host):
+            for message in self._missing_live_backends(host):
                 yield HostProblem(link, ReadyState.ERROR, message, advice=_CREATE)
         if virtual_host:
-            for message in self._of_routes(host, virtual_host):
+            for message in self._missing_route_backends(host, virtual_host):
                 yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
 
-    def _of_targets(self, host: HostUnderCheck) -> Iterator[str]:
-        """Yield a message for each target of a live host whose Service or port does not exist."""
+    def _missing_live_backends(self, host: HostUnderCheck) -> Iterator[str]:
+        """Yield a message for each backend of a live host whose Service or port does not exist."""
         for target in host.live.spec.targets:
             if not target.ip.endswith(f".svc.{self._settings.cluster_domain}"):
                 continue
             for backend in services_at([target.ip]):
                 yield from self._missing(backend.namespace, backend.service, target.port)
 
-    def _of_routes(self, host: HostUnderCheck, virtual_host: "VirtualHost") -> Iterator[str]:
+    def _missing_route_backends(
+        self, host: HostUnderCheck, virtual_host: "VirtualHost"
+    ) -> Iterator[str]:
         """Yield a message for each missing Service or port in the owners' routes at the proxy."""
         for served in virtual_host.served:
             if served.about.namespace not in host.owners:

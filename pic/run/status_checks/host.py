@@ -39,7 +39,10 @@ class HostUnderCheck:
 
     @property
     def was_deployed(self) -> bool:
-        """Whether pic has deployed the planned spec already, so that others made any difference."""
+        """Whether pic has deployed the planned spec already.
+
+        If the live host still differs from the plan, someone else has edited it.
+        """
         return self.planned is not None and self.entry.spec_hash == serialise.spec_hash(
             self.planned.spec
         )
@@ -65,7 +68,7 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     """
     memory, plan, desired = context.memory, context.plan, context.log.desired
     resources = {it.key: it for it in plan.resources}
-    updates = {it.live.key: it.fields for it in context.changes.updated}
+    changed_fields = {it.live.key: it.fields for it in context.changes.updated}
     notices = defaultdict(list)
     for notice in plan.notices:
         notices[notice.host].append(notice)
@@ -75,6 +78,7 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
         # `tenants` are the namespaces that own a host behind a Gateway.
         planned_owners = planned.tenants if planned else ()
         owners = entry.tenants or planned_owners or (live.namespace,)
+        # `entry.declared` is the policy that pic has set.
         deployed = RequestedAccess(entry.declared)
         if not by_plan:
             yield HostUnderCheck(live, entry, None, deployed, owners, (), ())
@@ -85,6 +89,8 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
             it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)
         ]
         # A field that is absent on one side and false or empty on the other does not differ.
-        differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
-        stop = desired.obstacles.get(live.host, NO_STOP)
-        yield HostUnderCheck(live, entry, planned, requested, owners, own_notices, differing, stop)
+        differing = [it.path for it in changed_fields.get(live.key, ()) if it.old or it.new]
+        why_kept = desired.obstacles.get(live.host, NO_STOP)
+        yield HostUnderCheck(
+            live, entry, planned, requested, owners, own_notices, differing, why_kept
+        )

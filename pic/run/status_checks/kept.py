@@ -16,8 +16,8 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     These are edited paths or backends, and lost sites, roles or users.
     """
     live, planned = host.live, host.planned
-    # Only a host that was read from Pangolin itself can be compared. The target itself reports a
-    # bare host, which has no backend at all.
+    # Check only a held host that pic has read from Pangolin itself (`is_observed`), and not from an
+    # operator's object. A host without any backend (`is_bare`) is reported by the target.
     if not (planned and planned.held and live.is_observed) or live.is_bare:
         return
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
@@ -37,7 +37,7 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
 def _lost_sites(host: HostUnderCheck) -> list[str]:
     """Return the sites that the register lists for a host and the live host no longer uses."""
     had, has = TunnelRef.of_entry(host.entry), host.live.spec.tunnel
-    # A site that was only renamed still serves the host.
+    # A renamed site still serves the host, so only a shorter list counts as a loss.
     if had is None or has is None or len(has.sites) >= len(had.sites):
         return []
     return [it for it in had.sites if it not in has.sites]
@@ -50,7 +50,7 @@ def _lost_members(host: HostUnderCheck) -> list[str]:
     for part in MEMBERS:
         had, has = getattr(host.entry.access, part) or (), getattr(host.live.spec.access, part)
         is_read = has is not None and host.live.knowledge(part).is_read
-        # A role that was only renamed still gets in.
+        # A renamed role still gets in, so only a shorter list counts as a loss.
         if is_read and len(has) < len(had):
             lost += [it for it in had if it not in has]
     return lost

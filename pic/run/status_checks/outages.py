@@ -73,14 +73,16 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
 
     A route may, for example, listen on another entry point than the one that Pangolin connects to.
     """
-    # Another route on the host may be meant for another entry point, such as a redirect to HTTPS.
+    # Only the host's sources count. Other routes may use another entry point on purpose, such as a
+    # redirect to HTTPS.
     sources = {it.about for it in host.notices}
     # `outages` has the objects that the proxy may not serve to Pangolin, with the reason.
     for about in sorted(virtual_host.outages):
         is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
         if is_source and about.namespace in host.owners:
             problem = virtual_host.outage(about)
-            # Other causes stay remarks, because pic infers entry points from the names of ports.
+            # Only a missing Middleware is a sure error. pic guesses entry points from the names of
+            # ports, so any other cause is a remark.
             if about in virtual_host.missing_middlewares:
                 problem = replace(problem, readiness=ReadyState.ERROR)
             yield problem
@@ -109,14 +111,18 @@ def _unattached_routes(
 
 
 def _is_rejected(route: Ref, virtual_host: "VirtualHost", snapshot: Snapshot) -> bool:
-    """Say whether a route's current status shows that its Gateway accepts it at no listener."""
+    """Say whether a route's current status shows that its Gateway rejects it everywhere."""
     gateways = {(it.kind, it.namespace, it.name) for it in virtual_host.proxy.gateways}
     refusals = []
     for source in snapshot.ingresses:
         if source.route and (source.namespace, source.name) == (route.namespace, route.name):
-            for entry in source.route.status or ():
-                is_here = entry.parent.key in gateways or entry.parent.kind == LISTENER_SET
-                # A stale entry of the status is about an earlier generation of the route.
-                if is_here and not entry.stale:
-                    refusals.append(entry.refusal)
+            for parent_status in source.route.status or ():
+                is_relevant = (
+                    parent_status.parent.key in gateways
+                    or parent_status.parent.kind == LISTENER_SET
+                )
+                # A stale status is about an earlier generation of the route.
+                if is_relevant and not parent_status.stale:
+                    refusals.append(parent_status.refusal)
+    # A refusal is empty if the Gateway has accepted the route.
     return bool(refusals) and all(refusals)

@@ -30,7 +30,10 @@ _DETACH = "Detach the shared policy in Pangolin's dashboard, or remove the annot
 
 
 def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield each way in which a live host is less protected than its sources ask, then remarks."""
+    """Yield each way in which a live host is less protected than its sources ask for.
+
+    Remarks on its access come last.
+    """
     actual = host.live.policy
     yield from _closed_by_pic(host)
     yield from _unverified(host)
@@ -40,10 +43,12 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     if skipping_rules:
         lacking.append(_login_skipped(host, skipping_rules))
     # The rules that are named already must not count a second time.
-    remaining = replace(actual, rules=tuple(it for it in actual.rules if it not in skipping_rules))
-    if pending := _not_deployed(host, remaining):
+    without_skipping_rules = replace(
+        actual, rules=tuple(it for it in actual.rules if it not in skipping_rules)
+    )
+    if pending := _not_deployed(host, without_skipping_rules):
         lacking.append(pending)
-    # The host lacks a protection, and neither the next run nor a cause above accounts for it.
+    # Report a missing protection that the next run does not add, if nothing above has explained it.
     elif not lacking and (shortfall := _shortfall(actual, host.requested.policy)):
         lacking.append(not_in_force(shortfall, _advice(host)))
     yield from lacking
@@ -72,13 +77,14 @@ def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 
 def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield a problem if pic could not read who gets into a host, its block or its rules.
+    """Yield a problem if pic could not read a host's access, its rules or whether it is blocked.
 
-    An unknown block counts only if the sources ask for one. Unknown rules are only a remark if the
-    host lets nobody in, or has no protection that they could defeat.
+    Whether it is blocked matters only if the sources ask for a block. Unread rules are only a
+    remark if the host lets nobody in, or has no protection that a rule could defeat.
     """
     live, asked = host.live, host.requested.policy
     rules, block = live.knowledge(Part.RULES), live.knowledge(Part.BLOCKED)
+    # Each `why` is the reason that a part is unknown, and is empty if the part is known.
     if why := live.access.why or live.ambiguity:
         yield unverified(f"pic does not know who gets in: {why}")
     elif block.basis is Basis.UNKNOWN and asked.blocked:
@@ -104,17 +110,16 @@ def _undeployable(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 
 def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
-    """Return the allow rules, set by others, that skip a host's login and that no run removes.
+    """Return the allow rules that someone else has set, and that let visitors skip the login.
 
-    That includes the rules of a resource that pic has taken over. pic keeps them, but the sources
-    say that everyone has to log in.
+    Rules that the next run removes are left out. The rules of a resource that pic has taken over
+    are included: pic keeps them, although the sources ask for a login.
     """
     actual, asked = host.live.policy, host.requested.policy
-    # A held or kept host has a login that its sources no longer ask for.
+    # A held host may keep the login that pic has set, although its sources no longer ask for it.
     keeps_login = host.planned is not None and host.planned.spec.policy.has_login
-    if not (asked.has_login or (keeps_login and host.entry.declared.has_login)) or _is_closed(
-        actual
-    ):
+    needs_login = asked.has_login or (keeps_login and host.entry.declared.has_login)
+    if not needs_login or _is_closed(actual):
         return []
     own = {*asked.rules, *host.entry.declared.rules}
     staying = actual.rules
@@ -128,7 +133,7 @@ def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
 
 
 def _login_skipped(host: HostUnderCheck, rules: list[AccessRule]) -> HostProblem:
-    """Return the problem that rules which pic did not set skip the login, with advice."""
+    """Return the problem to report when someone else's allow rules skip the login, with advice."""
     message = f"a rule that pic did not set skips the login ({_first_few(list(map(str, rules)))})"
     # The rules are the host's own, and not from a policy that several resources share.
     if not host.live.policy.shared:
@@ -141,14 +146,18 @@ def _login_skipped(host: HostUnderCheck, rules: list[AccessRule]) -> HostProblem
 
 
 def _not_deployed(host: HostUnderCheck, actual: AccessPolicy) -> HostProblem | None:
-    """Return the problem that a host lacks a protection which the next run adds; else None."""
+    """Return a problem if the next run adds a protection that the live host lacks; else None.
+
+    `actual` is the policy that is in force.
+    """
     if host.planned is None:
         return None
     planned = host.planned.spec.policy
-    # Login and rules come from a policy that several resources share, so a run can only block.
+    # If several resources share the policy, pic cannot change its login or rules, only block.
     if actual.shared:
         planned = AccessPolicy(blocked=planned.blocked)
     message = _shortfall(actual, planned)
+    # The host may also have the planned lock, but with an outdated password or PIN.
     if not message and not _is_closed(actual):
         for lock in planned.locks:
             if f"spec.access.{NAMES[lock]}" in host.differing and lock in actual.locks:
@@ -161,7 +170,7 @@ def _not_deployed(host: HostUnderCheck, actual: AccessPolicy) -> HostProblem | N
 
 
 def _shortfall(actual: AccessPolicy, asked: AccessPolicy) -> str:
-    """Return in words how the actual policy lets in more than was asked for; empty if not."""
+    """Describe how the actual policy lets in more visitors than asked for; empty if it does not."""
     if _is_closed(actual):
         return ""
     if missing := _missing(actual, asked):
@@ -170,9 +179,10 @@ def _shortfall(actual: AccessPolicy, asked: AccessPolicy) -> str:
     # Rules do not apply to a private host.
     if (asked.has_login or asked.rules) and not actual.private:
         parts.add(Part.RULES)
-    # Compare the host as it would be with the requested parts written to the host as it is.
+    # Compare two policies: the one that the host would have with the requested parts, and the one
+    # that it has.
     found = widenings(asked.filled_from(actual), actual)
-    # Each is named by its login method or member, such as `role Devs`, or else by its change.
+    # Name each widening by its login method or member, such as `role Devs`, or else by its token.
     wider = [it.way_in or it.token for it in found if it.part in parts]
     if wider:
         return f"it lets in more visitors than its annotations ask for ({_first_few(wider)})"
@@ -206,12 +216,13 @@ def _advice(host: HostUnderCheck) -> str:
 def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield remarks on access that the dashboard has added, and on surprising rules."""
     actual, asked = host.live.policy, host.requested.policy
-    # A lock that pic has set has the stamp of its Secret, and any other an empty text.
+    # A lock has the stamp of its Secret as its value, or "" if pic did not set the lock.
     if "" in actual.locks.values():
         yield remark("it has a password, a PIN or basic authentication that pic did not set")
     if asked.has_login and not actual.shared:
         # Roles and users (`MEMBERS`) count only with SSO.
         parts = (*MEMBERS, Part.EMAILS) if actual.sso else (Part.EMAILS,)
+        # `managed` has the parts that pic sets. Any other part comes from the dashboard.
         unmanaged_parts = [
             it for it in parts if it not in asked.managed and it not in actual.managed
         ]
@@ -222,12 +233,15 @@ def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 
 def _rule_remarks(actual: AccessPolicy, asked: AccessPolicy) -> Iterator[HostProblem]:
-    """Yield remarks on rules that let all skip the login, refuse everyone, or can be evaded."""
+    """Yield remarks on rules that probably do not do what their author wants.
+
+    Such rules let everyone skip the login, refuse everyone, or can be evaded.
+    """
     # `reached` leaves out the rules that no request gets to.
     rules, annotation = reached(actual.rules), "the annotation pangolin.ingress.k8s.io/rules"
     for rule in rules:
-        is_opening = rule.action == ALLOW and rule.concerns_everyone
-        if is_opening and asked.has_login and rule in asked.rules:
+        admits_everyone = rule.action == ALLOW and rule.concerns_everyone
+        if admits_everyone and asked.has_login and rule in asked.rules:
             message = f"its own rule {rule} lets visitors in without the login"
             yield remark(message, f"If that is not intended, remove it from {annotation}")
     if is_exhaustive(rules) and all(it.action == DENY for it in rules):

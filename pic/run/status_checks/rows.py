@@ -21,16 +21,16 @@ _ACCESS = ("spec.access", "spec.httpConfig.sso", "spec.httpConfig.blockAccess")
 def checked_report(
     context: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
 ) -> StatusReport:
-    """Return the status report: a target's rows, with the problems that the shared checks find.
+    """Return the status report: a target's rows, with the problems that pic's own checks find.
 
-    With `by_plan`, a host is also compared with the plan, and not only with the register.
+    The checks compare each host with the register, and with `by_plan` also with the plan.
     """
     snapshot, by_key = context.snapshot, {row.key: row for row in rows}
     backends = Backends(snapshot, context.settings)
     for host in hosts(context, by_plan=by_plan):
         if row := by_key.get(host.live.key):
-            # `risks` are protections that are missing or unverified. The target has already
-            # reported those for a port, and for a host that it could not list.
+            # Skip this check if the target has reported a missing or unverified protection (a risk)
+            # already. It does so for a port, and for a host that it could not list.
             if not row.risks:
                 row = row.having(*protection.problems(host))
             row = row.having(*backends.problems(host), *kept.problems(host))
@@ -47,12 +47,12 @@ def checked_report(
 def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
     """Yield a problem if a live host differs from the plan in its paths, backends or access.
 
-    A difference is pending, and an error if others have edited paths or backends that pic had
-    deployed. Access is not reported again if the row has a protection at risk already. Without a
-    planned resource, the only problem is that the host is no longer allowed and will be removed.
+    A difference is normally pending. It is an error if someone else has edited paths or backends
+    that pic had deployed. A difference in access is left out if the row already reports a missing
+    or unverified protection (`risks`).
     """
     if host.planned is None:
-        # Its source still asks for it, perhaps with a protection that it will never get.
+        # The host will be removed. Report that if a source still asks for it but is not allowed to.
         for notice in host.notices_with(Reason.HOST_NOT_ALLOWED)[:1]:
             message = f"the next deployment removes it: {notice.message}"
             yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
@@ -78,9 +78,10 @@ def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProbl
     A typo in a new tunnel's name is no such error, because the host keeps working.
     """
     live = host.live
+    # `host.stop` says why planning keeps the host as it is.
     if host.stop.reason != Reason.TUNNEL_NOT_FOUND:
         return
-    # Pangolin deletes the backends of a site together with the site, which leaves the host bare.
+    # Pangolin deletes a site's backends together with the site. A bare host has no backend left.
     is_lost = live.is_bare
     # An operator's host names a PangolinTunnel, which pic can look up.
     if key := live.tunnel_key:
