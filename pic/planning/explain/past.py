@@ -135,30 +135,35 @@ def tell(
     happenings: Iterable[Happening],
     register: Register,
     remarks: Sequence[str] = (),
-    unmade: Collection[str] = (),
+    never_created: Collection[str] = (),
 ) -> HostHistory:
     """Return the history of all hosts, from the deployments and, before those, the register.
 
     Args:
         deployments: Those that the backend has, in their order.
-        happenings: What they did, in the same order. Without a time: what was there before them.
+        happenings: The events of the deployments, in the same order. An event without a time is
+            about a host or record that existed before the first deployment.
         register: Completes what is older than the deployments.
         remarks: What could not be read.
-        unmade: The hosts that a deployment entered in the register, and that none has made.
+        never_created: The hosts that got a register entry, but that no deployment created.
     """
-    registered = [it for it in _register_events(register) if it.is_record or it.host not in unmade]
-    creations = {it.subject: it for it in registered if it.what is What.EXPOSED}
+    register_events = [
+        it for it in _register_events(register) if it.is_record or it.host not in never_created
+    ]
+    creations = {it.subject: it for it in register_events if it.what is What.EXPOSED}
     # An event without a time is older than the deployments, so the register's creation replaces it.
     events = [creations.get(it.subject, it) if not it.time else it for it in happenings]
     # The register adds each creation or removal for which no deployment has an event.
-    covered = {(it.subject, it.what is What.REMOVED) for it in events}
-    events += [it for it in registered if (it.subject, it.what is What.REMOVED) not in covered]
+    in_deployments = {(it.subject, it.what is What.REMOVED) for it in events}
+    events += [
+        it for it in register_events if (it.subject, it.what is What.REMOVED) not in in_deployments
+    ]
     return HostHistory(
         # The sort is stable, so what one deployment did stays together, in its order.
         tuple(sorted(events, key=lambda it: it.time, reverse=True)),
         len(deployments),
         next((it.time for it in deployments if it.time), ""),
-        (*remarks, *map(never_made, sorted(unmade)), *_clock_remarks(deployments)),
+        (*remarks, *map(never_made, sorted(never_created)), *_clock_remarks(deployments)),
         failed=sum(it.has_failed for it in deployments),
     )
 
@@ -179,8 +184,9 @@ def of_host(past: HostHistory, host: str) -> HostHistory:
 def _register_events(register: Register) -> Iterator[Happening]:
     """Yield the creation and the removal of each host and DNS record in the register."""
     for _, entry in sorted(register.hosts.items()):
+        # The key is the namespace and the name of the host's object.
         place, access = "/".join(entry.key), _first_access(entry)
-        began = Happening(
+        creation = Happening(
             entry.since,
             entry.host,
             What.EXPOSED,
@@ -189,29 +195,31 @@ def _register_events(register: Register) -> Iterator[Happening]:
             remark=REGISTER,
             namespaces=entry.key[:1],
         )
-        yield from _with_end(began, entry)
+        yield from _creation_and_removal(creation, entry)
     for _, record in sorted(register.records.items()):
-        began = Happening(
+        creation = Happening(
             record.since, record.host, What.EXPOSED, record.ip, remark=REGISTER, is_record=True
         )
-        yield from _with_end(began, record)
+        yield from _creation_and_removal(creation, record)
 
 
-def _with_end(began: Happening, entry: HostEntry | RecordEntry) -> Iterator[Happening]:
+def _creation_and_removal(
+    creation: Happening, entry: HostEntry | RecordEntry
+) -> Iterator[Happening]:
     """Yield the creation of a host or a record, and its removal if the register has one."""
-    yield began
+    yield creation
     # `gone` is the time of the removal, and `gone_by` its cause.
     if entry.gone:
         remark = REASONS[entry.gone_by] if entry.gone_by else REGISTER
-        ended = replace(began, time=entry.gone, what=What.REMOVED, access="")
-        yield replace(ended, remark=remark, gone_by=entry.gone_by)
+        removal = replace(creation, time=entry.gone, what=What.REMOVED, access="")
+        yield replace(removal, remark=remark, gone_by=entry.gone_by)
 
 
 def _first_access(entry: HostEntry) -> str:
     """Return the access level that a host began with, such as `login`; empty if it is unknown.
 
-    The register has only the latest level. That is the first one only if the entry has never
-    changed, which its `serial` counts.
+    The register has only the latest level. A `serial` above 1 means that the entry has changed, so
+    the first level may have been different.
     """
     return "" if entry.serial > 1 else entry.declared.level.value
 

@@ -30,14 +30,15 @@ def through(
         # The last step says how far a request gets.
         *_, last = services.at(target)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
-    host_sources = {
+    # The sources that ask pic for this host. The proxy may also serve other objects under it.
+    own_sources = {
         it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED
     }
-    yield from map(virtual_host.outage, sorted(host_sources & virtual_host.outages.keys()))
+    yield from map(virtual_host.outage, sorted(own_sources & virtual_host.outages.keys()))
     # A bare route names a host, but no backend.
     routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
-    # Another object's default backend gets only what this host does not ask for.
-    routes = [it for it in routes if it.about in host_sources or not it.is_default]
+    # Of default backends, only those of the host's own sources are shown.
+    routes = [it for it in routes if it.about in own_sources or not it.is_default]
     if not routes and not virtual_host.outages:
         message = f"pic finds no route for {virtual_host.host} at the {noun}"
         yield suspect(Link.PROXY, message, "Add a route with this host and a path")
@@ -46,7 +47,7 @@ def through(
         message = f"{route.about.title} has {', '.join(route.shown)} → {backends or 'no backend'}"
         if route.about not in virtual_host.outages:
             yield Step(Link.PROXY, State.OK, message)
-        elif route.about not in host_sources:
+        elif route.about not in own_sources:
             message += f", but the {noun} {virtual_host.outages[route.about]}"
             is_missing = route.about in virtual_host.missing_middlewares
             yield suspect(
@@ -62,18 +63,18 @@ def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Itera
     The message adds whether the settings trust the filter, or a user has approved it. A Middleware
     that does not exist is left out, because it is reported with its route.
     """
-    # The register has a token for each thing at the proxy that a user has approved.
-    approved = explained.entry.shared if explained.entry else ()
-    for check in virtual_host.filters:
+    # `entry.shared` has a token for each route or filter at the proxy that a user has approved.
+    approved_tokens = explained.entry.shared if explained.entry else ()
+    for route_filter in virtual_host.filters:
         if (
-            check.filter.kind is not FilterKind.UNKNOWN
-            or check.filter.name in virtual_host.missing_middlewares.values()
+            route_filter.filter.kind is not FilterKind.UNKNOWN
+            or route_filter.filter.name in virtual_host.missing_middlewares.values()
         ):
             continue
-        message = str(check)
-        if check.is_trusted:
+        message = str(route_filter)
+        if route_filter.is_trusted:
             message += f". It is trusted in {virtual_host.proxy.setting}"
-        elif check.token in approved:
+        elif route_filter.token in approved_tokens:
             message += ". It was approved"
         yield Step(Link.PROXY, State.NOT_CHECKED, message)
 

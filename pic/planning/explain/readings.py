@@ -21,7 +21,7 @@ def of_access(live: LiveResource) -> dict[Part, Knowledge]:
 
 
 def age(parts: Iterable[Knowledge], now: str) -> str:
-    """Return how old the oldest of some readings is, as `… before this report`.
+    """Return the age of the oldest reading among `parts`, as `… before this report`.
 
     The text is empty if that reading is at most a minute old, or if the times are unknown.
     """
@@ -29,5 +29,5 @@ def age(parts: Iterable[Knowledge], now: str) -> str:
     if not (times and now):
         return ""
     seconds = int((moment(now) - min(times)).total_seconds())
-    # A published status or a page is looked at later, when "ago" would be wrong.
+    # The text avoids "ago", because someone may read a published report much later.
     return f"{duration(seconds)} before this report" if seconds > _JUST_NOW else ""

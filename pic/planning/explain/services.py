@@ -38,7 +38,8 @@ class Services:
             return
         service, number = self._services.get((found.namespace, found.service)), target.port
         if service and service.headless:
-            # The name of a headless Service leads to its pods, so the target has their port.
+            # A headless Service resolves to its pods, so the backend has the pods' port. Find the
+            # Service port with that targetPort.
             number = next((it.port for it in service.ports if it.target == number), number)
         yield from self.named(ServiceBackend(found.service, number, found.namespace), protocol)
 

@@ -56,10 +56,10 @@ def is_down(chain: Sequence[LinkResult]) -> bool:
 
 
 def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
-    """Say whether the steps found for a host already say what a stop says.
+    """Say whether a step in `chain` already reports the problem `stop`.
 
-    A step's `repeats` is the stop that it stands for. A tunnel that is not ready is covered by any
-    step at the site that is not OK.
+    A step names the problem that it reports in `repeats`. If the problem is a tunnel that is not
+    ready, any step at the site counts, unless its state is OK.
     """
     if stop.reason == Reason.TUNNEL_NOT_READY:
         return any(it.link is Link.SITE and it.state is not State.OK for it in chain)

@@ -30,7 +30,7 @@ def add(
     builder: PlanBuilder,
     request: PlanRequest,
     hosts: HostSubjects,
-    asked: Mapping[str, Resource],
+    planned: Mapping[str, Resource],
     desired: Desired,
 ) -> None:
     """Give each kept or held host the block and login that its sources and Gateways ask for.
@@ -42,20 +42,21 @@ def add(
         builder: What the run declares. It is changed in place.
         request: What the plan is made for.
         hosts: The hosts of the plan.
-        asked: The resources that were planned from the sources that count, by host.
-        desired: Has the hosts that each source was refused.
+        planned: The resources of `desired`, by host.
+        desired: The desired state. It also lists the hosts that planning refused to each source.
     """
     protectors = _Protectors(request, desired)
     for kept in [it for it in builder.resources.values() if it.held and not it.port]:
         host = hosts.live(kept.host)
         if host is None or host.live is None or host.id in builder.withheld:
             continue
-        # Planning has given a claimed host what its sources ask for, or has said why it cannot.
-        is_planned_by_owner = host.id in asked and not host.is_moved_by(asked[host.id])
+        # If the owner still claims the host, planning has already applied the protection of its
+        # sources, or has reported why it cannot.
+        is_planned_by_owner = host.id in planned and not host.is_moved_by(planned[host.id])
         sources = [] if is_planned_by_owner else protectors.sources(host)
         for source in (*protectors.gateways(host), *sources):
             requested = _requested_protection(
-                source, host, request, falls_back=not is_planned_by_owner
+                source, host, request, may_use_admin_login=not is_planned_by_owner
             )
             builder.resources[host.id] = with_protection(
                 builder.resources[host.id], host.live, requested
@@ -63,18 +64,20 @@ def add(
 
 
 def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy) -> Resource:
-    """Return a resource with the requested block, and the requested login if it has no login.
+    """Return `kept` with the requested block, and with the requested login if it has none yet.
 
-    `kept` declares the host as it is live. It is returned unchanged if there is nothing to add. A
-    first login brings the requested rules along, unless they would let in someone new.
+    `kept` declares the host as it is live. If a login is added, the requested rules are added too,
+    unless they would let in someone new.
     """
     in_force, policy = effective_access.after(kept, live), kept.spec.policy
     if requested.blocked:
         policy = replace(policy, blocked=True)
     # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
     if requested.has_login and not in_force.has_login and not in_force.shared:
+        # Copy the kinds of login that the request sets.
         policy = policy.taking(requested, LOGINS & requested.managed)
-        # A rule that skips the login would need an approval if it came after the login.
+        # The rules come with the login, because a rule that skips the login would need an approval
+        # in a later run.
         with_rules = policy.taking(requested, [Part.RULES])
         if requested.rules and not widenings(in_force, with_rules.filled_from(in_force)):
             policy = with_rules
@@ -84,7 +87,7 @@ def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy)
 
 
 def _requested_protection(
-    source: Ingress, host: HostSubject, request: PlanRequest, *, falls_back: bool
+    source: Ingress, host: HostSubject, request: PlanRequest, *, may_use_admin_login: bool
 ) -> AccessPolicy:
     """Return the block and the login that the annotations of a source ask for.
 
@@ -92,7 +95,8 @@ def _requested_protection(
         source: An Ingress, a route or a Gateway.
         host: The host to protect.
         request: What the plan is made for.
-        falls_back: Whether the login for administrators replaces a login that pic cannot set.
+        may_use_admin_login: Whether to use the login for administrators if the source asks for a
+            login that pic cannot set.
     """
     options, secrets = selection.options_of(source, request.settings), request.snapshot.secrets
     requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
@@ -100,14 +104,14 @@ def _requested_protection(
     if request.snapshot.schema.access:
         if options.access.emails:
             requested = requested.setting(Part.EMAILS, options.access.emails)
-        for lock, name in options.access.locks.items():
-            # A flaw is a reason why the Secret with this name cannot be used.
-            if not locks.flaw(lock, name, secrets, request.settings):
+        for lock, secret_name in options.access.locks.items():
+            # `flaw` says why the Secret cannot be used. Such a lock is skipped.
+            if not locks.flaw(lock, secret_name, secrets, request.settings):
                 requested = requested.setting(
-                    Part(lock), locks.stamp(lock, name, secrets, host.entry.access)
+                    Part(lock), locks.stamp(lock, secret_name, secrets, host.entry.access)
                 )
     if (
-        falls_back
+        may_use_admin_login
         and not requested.has_login
         and (options.protection_unreadable or access_merge.has_other_login(options))
     ):
@@ -121,6 +125,7 @@ class _Protectors:
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
         self._snapshot, self._settings, self._desired = request.snapshot, request.settings, desired
         self._memory = request.memory
+        # The list also has ListenerSets. Only those have a parent.
         gateways = (it.source for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in gateways}
 
@@ -134,11 +139,11 @@ class _Protectors:
         return [*self._recorded_sources(host), *naming]
 
     def _may_own(self, source: Ingress, host: HostSubject) -> bool:
-        """Say whether a source is in an owner's namespace, or could adopt a host without owner.
+        """Say whether a source is in an owner's namespace, or could adopt a host that has no owner.
 
-        A host has no known owner if pic has lost its register, and knows the host only by its
-        marker. A source could adopt such a host if it uses the proxy that the host leads to: a
-        route by its parent Gateway, and an Ingress by its class.
+        The owner is unknown if pic has lost its register, and knows the host only by its marker
+        (`is_inferred`). While pic waits for the host's source (`is_awaited`), any source that uses
+        the host's proxy could adopt the host.
         """
         if source.namespace in host.owners:
             return True
@@ -149,7 +154,8 @@ class _Protectors:
         proxy = ProxyIndex(self._snapshot, self._settings).of(host.live)
         if proxy is None:
             return False
-        # `proxy.listed` has the Gateways of this proxy that `pic:gateways` lists.
+        # A route uses the proxy through a parent Gateway that `pic:gateways` lists, and an Ingress
+        # through its class.
         if source.route:
             return any(
                 Ref(it.kind, it.namespace, it.name) in proxy.listed for it in source.route.parents
@@ -183,17 +189,18 @@ class _Protectors:
 
     @cached_property
     def _sources(self) -> Mapping[Key, Ingress]:
-        """All Ingresses and routes, even those that are no sources, by key and the oldest first."""
+        """All Ingresses and routes by key, oldest first, even those that pic does not deploy."""
         every = (*self._snapshot.ingresses, *self._snapshot.unchosen)
         return {it.key: it for it in sorted(every, key=lambda it: it.age)}
 
     @cached_property
     def _by_host(self) -> Mapping[str, list[Ingress]]:
-        """The sources that name each host or were refused that host, by host."""
+        """The sources that ask for each host, including those whose request was refused."""
         found, refused = defaultdict(list), by_source(self._desired.refused_hosts)
         for key, source in self._sources.items():
             named = set(refused.get(key, ()))
-            # With the annotation for a domain or subdomain, the rules do not name the public hosts.
+            # `moves` means that an annotation for the domain or subdomain may rename the rules'
+            # hosts.
             if not annotations.read(source.annotations).moves:
                 named.update(map(names.normalised, source.hosts))
             for host in named:

@@ -27,19 +27,20 @@ class Approvals:
         self._request, self._digests = request, digests
         self._approved_moves = desired.approved_moves
         self._given = set(request.settings.acknowledge.split(",")) - {""}
-        owner_digests = (it.values() for it in desired.approved_owners.values())
-        self._unused = self._given.difference(desired.approved_moves.values(), *owner_digests)
+        # Planning has already used the digests that approve a move or a further owner.
+        co_owner_digests = (it.values() for it in desired.approved_owners.values())
+        self._unused = self._given.difference(desired.approved_moves.values(), *co_owner_digests)
 
     def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the changes that are approved by their own digest, or by the digest for all.
+        """Return the changes that the user has approved, one by one or all at once.
 
-        The digest for all is one hash of the digests of all `changes`. Digests in the formats of
+        One hash of the digests of all `changes` approves them all. Digests in the formats of
         earlier releases count too. Each digest that matches is marked as used.
         """
         if not self._given:
             return []
         digests_by_change = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
-        # Each column has the digests in one release's format, and gives one digest for all.
+        # `zip` groups the digests by format. Each group gives one hash that approves all changes.
         approves_all = self._use(
             *(digest_of_all(set(it)) for it in zip(*digests_by_change, strict=True))
         )
@@ -83,7 +84,8 @@ class Approvals:
             Verdict.MOVED: {it.live.host for it in run.moved},
             Verdict.WEAKENED: {it.host for it in run.weakened},
         }
-        # That release had no register. An entry that has changed since was not in its report.
+        # A serial above 1 means that the entry has changed after that release, which had no
+        # register. So its digest cannot have covered the change.
         unchanged = [it for it in changes if it.subject.entry.serial <= 1]
         approved = [
             it for it in unchanged if it.subject.id in subjects_by_verdict.get(it.verdict, ())

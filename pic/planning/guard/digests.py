@@ -23,31 +23,34 @@ class Digests:
 
     Args:
         request: What the plan is made for.
-        served: Returns the routes that a host exposes at its proxy; None without proxies.
-        entries: The entries whose serial counts in place of the present one, by subject.
+        routes_at_proxy: Returns the routes that a host exposes at its proxy; None without proxies.
+        next_entries: The entries that this run writes for approved subjects, by subject id.
     """
 
     def __init__(
         self,
         request: PlanRequest,
-        served: Callable[[Resource], list[str]] | None = None,
-        entries: Mapping[str, Entry] | None = None,
+        routes_at_proxy: Callable[[Resource], list[str]] | None = None,
+        next_entries: Mapping[str, Entry] | None = None,
     ) -> None:
-        self._request, self._served, self._entries = request, served, entries or {}
+        self._request, self._routes_at_proxy = request, routes_at_proxy
+        self._next_entries = next_entries or {}
         self._stack = request.snapshot.cluster_id, request.memory.ownership.stack
 
-    def after(self, register: Register | None, used: Collection[str]) -> "Digests":
-        """Return the digests for the next run, in which the subjects in `used` have new serials.
+    def after(self, register: Register | None, approved_ids: Collection[str]) -> "Digests":
+        """Return the digests as the next run will compute them.
 
-        `register` is the one that this run writes. `used` names the hosts and records with an
-        approved change. An approval raises the serial of the entry, and the serial is part of each
-        digest.
+        `register` is the one that this run writes. `approved_ids` names the hosts and records with
+        an approved change. An approval raises the serial of their entries, and so changes their
+        digests.
         """
-        if register is None or not used:
+        if register is None or not approved_ids:
             return self
         entries: dict[str, Entry] = {**register.hosts, **register.records}
         return Digests(
-            self._request, self._served, {name: entries[name] for name in used if name in entries}
+            self._request,
+            self._routes_at_proxy,
+            {name: entries[name] for name in approved_ids if name in entries},
         )
 
     def of(self, change: GuardedChange) -> str:
@@ -95,12 +98,13 @@ class Digests:
     def _entry(self, subject: Subject) -> Entry:
         """Return the register entry whose serial and time go into the digests of a subject."""
         # After an approval in this run, the entry that the run writes counts.
-        if subject.id in self._entries:
-            return self._entries[subject.id]
+        if subject.id in self._next_entries:
+            return self._next_entries[subject.id]
         # Only an entry that was stored in a register has a start time, `since`.
         if subject.live or subject.entry.since:
             return subject.entry
-        # A name whose reservation has ended is new again, but its first digest stays used.
+        # After its reservation has ended, a name counts as new. Its expired entry still supplies
+        # the serial, so that a used digest does not work again.
         register = self._request.memory.register
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
@@ -118,16 +122,15 @@ class Digests:
         return [planned.namespace, protections.in_full(planned.spec.policy), self._routes(planned)]
 
     def _routes(self, planned: Resource) -> list[str]:
-        """Return the sorted names of all that a shared host exposes; empty for an ordinary host.
+        """Return the sorted names of the tenants, sources and proxy routes that share a host.
 
-        Those are its tenants, its sources if it has several, and the routes that its proxy serves
-        for it.
+        The sources count only if there are several. The list is empty for an ordinary host.
         """
         routes = set(planned.tenants)
         if len(planned.owners) > 1:
             routes.update(it.about.title for it in planned.owners)
-        if self._served:
-            routes.update(self._served(planned))
+        if self._routes_at_proxy:
+            routes.update(self._routes_at_proxy(planned))
         return sorted(routes)
 
 

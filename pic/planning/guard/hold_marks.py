@@ -19,10 +19,11 @@ from pic.settings.parse import Settings, Tenants
 
 
 def is_marked(change: GuardedChange, memory: Memory) -> bool:
-    """Say whether an earlier run held a change with this verdict and subject, under this limit.
+    """Say whether an earlier run held the same kind of change of this subject.
 
-    That run left a mark such as `weakened:5` in the subject's register entry. The mark keeps the
-    change held, even if a later run would be within the limit.
+    That run left a mark such as `weakened:5`, the verdict and its limit, in the entry's `held`. The
+    mark keeps the change held even in a run that is within the limit, until someone changes the
+    limit.
     """
     name, register = change.subject.id, memory.register
     entry = register.hosts.get(name) or register.records.get(name)
@@ -46,18 +47,23 @@ def after(
     marks: dict[str, set[str]] = {}
     for entries in (register.hosts, register.records):
         for name, entry in entries.items():
+            # `entry.held` has the marks of the entry.
             if entry.held and not _follows_sources(name, builder):
                 marks[name] = set(entry.held) - {INFERRED}
     for change in held:
         mark = _mark(change.verdict, request.settings)
         if mark and not change.passes_in_time:
             marks.setdefault(change.subject.id, set()).add(mark)
-    # `INFERRED` says that pic knows a subject only by its marker, and still waits for its source.
-    # It is decided anew in each run. An entry with `AWAITED` came from the old cluster, and is no
-    # guess.
-    unowned = [hosts.live(name) for name, it in builder.resources.items() if not it.owners]
-    unowned_records = [records.live(name) for name, it in builder.records.items() if not it.owners]
-    for subject in (*unowned, *unowned_records):
+    # `INFERRED` marks a subject that pic knows only by its marker, and whose source may still
+    # arrive. Each run sets it anew. `AWAITED` marks an entry that was copied from the old cluster,
+    # so its owner is known.
+    hosts_without_source = [
+        hosts.live(name) for name, it in builder.resources.items() if not it.owners
+    ]
+    records_without_source = [
+        records.live(name) for name, it in builder.records.items() if not it.owners
+    ]
+    for subject in (*hosts_without_source, *records_without_source):
         if subject and subject.is_awaited and AWAITED not in subject.entry.held:
             marks.setdefault(subject.id, set()).add(INFERRED)
     return {name: tuple(sorted(marks[name])) for name in marks}

@@ -57,21 +57,21 @@ class PlanBuilder:
     withheld: dict[str, Withheld] = field(default_factory=dict)
     untouched: set[str] = field(default_factory=set)
 
-    def put(self, host: str, result: Hold) -> None:
-        """Replace what the run declares and remembers for a host."""
+    def put(self, host: str, outcome: Hold) -> None:
+        """Set the resource that the run declares for a host, and whether the host is withheld."""
         self.resources.pop(host, None)
         self.withheld.pop(host, None)
-        if result.resource:
-            self.resources[host] = result.resource
-        if result.withheld:
-            self.withheld[host] = result.withheld
+        if outcome.resource:
+            self.resources[host] = outcome.resource
+        if outcome.withheld:
+            self.withheld[host] = outcome.withheld
 
-    def hold(self, held: Sequence[GuardedChange]) -> None:
+    def hold(self, held_changes: Sequence[GuardedChange]) -> None:
         """Undo the held changes, so that the run does not deploy them."""
         by_host: dict[str, list[GuardedChange]] = {}
-        # A move of a subject that its owner has given up drops the subject. Such moves come first,
-        # because a held removal of the same record has to put that record back.
-        for change in sorted(held, key=lambda it: not it.is_given_up):
+        # A record that its owner has given up can have two held changes. The move drops the record,
+        # and the removal puts it back. So such moves must come first.
+        for change in sorted(held_changes, key=lambda it: not it.is_given_up):
             if isinstance(change.subject, HostSubject):
                 by_host.setdefault(change.subject.id, []).append(change)
             else:
@@ -87,15 +87,17 @@ class PlanBuilder:
         if subject.live is None or change.is_given_up:
             self.records.pop(subject.id, None)
             return
-        # A record that would also move stays with the namespace whose address it has.
+        # The planned sources stay the owners only if nothing but the address would change. If the
+        # record would also move, they are in the new namespace.
         keeps_owners = change.verdict is Verdict.RETARGETED and not subject.planned_move()
         owners = self.records[subject.id].owners if keeps_owners else ()
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
 
     def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
-        """Block each host that is kept as it is, although its move to a namespace was interrupted.
+        """Block each kept host whose move to another namespace was interrupted, if it is unsafe.
 
-        Such a host may have the backend of one namespace and the password of the other.
+        Such a host may have the backend of one namespace and the password of the other. It is
+        blocked if it has a lock or still leads to the old backend.
         """
         for resource in [it for it in self.resources.values() if it.held and not it.port]:
             host = hosts.live(resource.host)
@@ -127,10 +129,11 @@ def _blocked_without_locks(resource: Resource, host: HostSubject, locks: Sequenc
 
 
 def hold(changes: Sequence[GuardedChange]) -> Hold:
-    """Return what the run does with one host, given all its held changes.
+    """Return what the run declares for one host, given all its held changes.
 
-    A held removal or move keeps the live host as it is. A host that is new under the name of a
-    server, or that its owner has given up, is not declared. Any other host is declared in part.
+    If a removal or a move is held, the host stays as it is live. Nothing is declared for a new host
+    that takes the name of a server such as Pangolin (`SHADOWING`), or for a host that its owner has
+    given up. Any other host gets the planned changes that are not held.
     """
     by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
     if host_to_remove := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
@@ -151,28 +154,29 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
 def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[GuardedChange]) -> Hold:
     """Return a planned host without its held widenings, and with its live backends if needed.
 
-    The live backends stay if any held change is about more than access. Nothing is declared for a
-    host that has no live resource to keep the backends or the protection of.
+    The live backends stay if any held change is about more than access. If the hold needs the
+    backends or the protection of a live resource and there is none, nothing is declared.
     """
     # These locks would come from the Secret of another namespace.
     foreign_locks = [lock for it in changes for lock in it.foreign_locks]
     held_parts = frozenset(part for it in changes for part in it.parts)
     wanted = effective_access.after(resource, host.current)
     if foreign_locks:
-        # The guard has judged the access with these locks. Without them, no part may widen.
+        # The guard judged the access with these locks in place. Without them, any other part could
+        # let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
         wanted = _without_locks(resource, host, foreign_locks)
     # The held parts stay as they were approved, and all others follow the plan.
     allowed = wanted.taking(host.approved, held_parts)
     if host.current is None and (foreign_locks or any(it.ignores_limit for it in changes)):
-        # A new resource could only copy the protection that others had set. The copy would count as
-        # pic's own, and the settings may allow that to end without an approval.
+        # A new resource would get a copy of the protection that others had set. pic would count the
+        # copy as its own, and the settings may let pic remove that without an approval.
         return Hold(None, Withheld(resource, allowed))
     if not all(it.is_about_access for it in changes):
         if host.live is None:
             return Hold(None)
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
-    return _restricted(resource, host, allowed, wanted)
+    return _hold_widenings(resource, host, allowed, wanted)
 
 
 def _hold_move(resource: Resource, host: HostSubject) -> Hold:
@@ -185,17 +189,17 @@ def _hold_move(resource: Resource, host: HostSubject) -> Hold:
     if host.live is None or moves.changes_owners(host.entry, resource):
         return as_it_is(host)
     wanted = effective_access.after(resource, host.current)
-    return _restricted(live_form(host.live), host, host.approved, wanted)
+    return _hold_widenings(live_form(host.live), host, host.approved, wanted)
 
 
 def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
-    """Return the access that a host would have if its resource did not ask for some locks.
+    """Return the policy that a host would have if its resource did not ask for `locks`.
 
-    Each of `locks` stays as it is live if someone else has set it, and is removed if pic has set
-    it.
+    A lock that someone else has set stays as it is live. A lock that pic has set is removed.
     """
-    in_place = replace(effective_access.surviving(resource, host.current), managed=frozenset())
-    policy = effective_access.after(resource, host.current).taking(in_place, locks)
+    live_policy = replace(effective_access.surviving(resource, host.current), managed=frozenset())
+    policy = effective_access.after(resource, host.current).taking(live_policy, locks)
+    # `managed` has the parts of a policy that pic sets.
     for lock in host.approved.managed.intersection(locks):
         policy = policy.setting(lock, None)
     return policy
@@ -209,14 +213,16 @@ def as_it_is(host: HostSubject) -> Hold:
     if host.live is None:
         return Hold(None)
     resource = live_form(host.live)
-    return _restricted(resource, host, host.approved, effective_access.after(resource, host.live))
+    return _hold_widenings(
+        resource, host, host.approved, effective_access.after(resource, host.live)
+    )
 
 
 def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: bool) -> Resource:
     """Return a host in its live form, made private or public as `is_private` says.
 
-    A host stays public if a private host cannot have its live backends. A change of visibility
-    drops the other access settings and the health checks.
+    The host stays public if it has no backends, or has some that private hosts do not support. A
+    switch between private and public drops the other access settings and the health checks.
     """
     kept = live_form(live)
     if resource.namespace == kept.namespace:
@@ -234,10 +240,10 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     return replace(kept, spec=replace(spec, access=access, targets=targets))
 
 
-def _restricted(
+def _hold_widenings(
     resource: Resource, host: HostSubject, allowed: AccessPolicy, wanted: AccessPolicy
 ) -> Hold:
-    """Return a host with as much of the wanted access as lets in nobody new.
+    """Return a host with those parts of the wanted access that let in nobody new.
 
     The host is withheld if pic cannot write such an access.
 
@@ -251,7 +257,8 @@ def _restricted(
     policy, live = restrict(allowed, wanted), host.current
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
-    # A part that pic has set and the policy lacks must be cleared in Pangolin, so it stays managed.
+    # pic clears only the parts that are `managed`. So a part that pic set earlier stays managed,
+    # even if the new policy lacks it.
     if live and effective_access.keeps(resource, live):
         policy = replace(policy, managed=policy.managed | allowed.managed)
     spec = resource.spec.with_policy(_without_unwritable_locks(policy, wanted, resource, host))
@@ -261,7 +268,7 @@ def _restricted(
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
-        # The register cannot say that a whitelist is on and empty.
+        # The register cannot store a whitelist that is on but empty, so it gets the allowed one.
         policy = policy.setting(Part.EMAILS, allowed.emails)
     if live is None or not effective_access.keeps(declared, live):
         return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
@@ -274,16 +281,17 @@ def _restricted(
 def _without_unwritable_locks(
     policy: AccessPolicy, wanted: AccessPolicy, resource: Resource, host: HostSubject
 ) -> AccessPolicy:
-    """Return a policy without the passwords that pic can neither write nor leave in place.
+    """Return a policy without the locks that pic cannot write and that Pangolin will not keep.
 
-    pic reads a Secret only while a source names it, and never gives one to another namespace.
+    pic can write a lock only while a source names its Secret. It never passes a lock on to another
+    namespace.
     """
-    in_place = effective_access.surviving(resource, host.current).locks
+    kept_by_pangolin = effective_access.surviving(resource, host.current).locks
     # During a move, the password in Pangolin may still be that of the former namespace.
     if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
-        in_place = {}
+        kept_by_pangolin = {}
     for lock, stamp in policy.locks.items():
-        # pic has set this lock from a Secret that is no longer asked for, and Pangolin lacks it.
-        if stamp and stamp != wanted.locks.get(lock) and lock not in in_place:
+        # The stamp differs if no source asks for this version of the Secret any more.
+        if stamp and stamp != wanted.locks.get(lock) and lock not in kept_by_pangolin:
             policy = policy.setting(lock, None)
     return policy

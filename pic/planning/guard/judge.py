@@ -77,13 +77,13 @@ class _Guard:
     def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
         self._request, self._desired, self._notices = request, desired, notices
         self._inventory = Inventory(request.snapshot.live, request.memory)
-        self._asked = {resource.host: resource for resource in desired.resources}
-        unmoved = _failed_moves(desired, self._asked, self._inventory, notices)
+        self._requested = {resource.host: resource for resource in desired.resources}
+        kept_live = _failed_moves(desired, self._requested, self._inventory, notices)
         # A host that changes its Gateway stays as it is while the new resource cannot be planned.
-        for host in sorted(desired.rerouted - self._asked.keys()):
-            if lives := self._inventory.ours_for(host):
-                unmoved[host] = live_form(lives[0])
-        self._hosts = HostSubjects(request, self._inventory, self._asked | unmoved)
+        for host in sorted(desired.rerouted - self._requested.keys()):
+            if live_objects := self._inventory.ours_for(host):
+                kept_live[host] = live_form(live_objects[0])
+        self._hosts = HostSubjects(request, self._inventory, self._requested | kept_live)
         records = {record_id(record): record for record in desired.records}
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
         self._shared_host_guard = _shared_host_guard(request, self._hosts, desired, notices)
@@ -94,24 +94,25 @@ class _Guard:
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
-        of_hosts, of_records = self._verdicts()
-        # Behind a proxy, a change that exposes other routes needs an approval. The routes that are
-        # exposed already, the `offers`, only get a warning.
-        shared = self._shared_host_guard.changes if self._shared_host_guard else []
+        host_verdicts, record_verdicts = self._verdicts()
+        # Behind a proxy, a change that exposes further routes needs an approval. `offers` has the
+        # warnings about routes that are exposed already.
+        proxy_changes = self._shared_host_guard.changes if self._shared_host_guard else []
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
-        found = [*of_hosts.changes, *of_records.changes, *shared]
-        approved = self._approvals.of_held(found) + self._approvals.of_warnings(warnings)
-        # A run that removes everything is refused, and there its digest only lifts the refusal.
-        if not (of_hosts.nothing_survives or of_records.nothing_survives):
-            approved += self._approvals.of_first_release(found, self._desired)
+        need_approval = [*host_verdicts.changes, *record_verdicts.changes, *proxy_changes]
+        approved = self._approvals.of_held(need_approval) + self._approvals.of_warnings(warnings)
+        # pic's first release had one digest for a whole run. If the run removes everything, that
+        # digest only lifts the refusal, and approves no held change.
+        if not (host_verdicts.nothing_survives or record_verdicts.nothing_survives):
+            approved += self._approvals.of_first_release(need_approval, self._desired)
         # A subject that its owner has given up counts as removed until its move is approved.
         if moved := ids_of(it for it in approved if it.is_given_up):
             # An approved move is no removal, so it must not count against the other removals.
-            of_hosts, of_records = self._verdicts(moved)
-            found = [*of_hosts.changes, *of_records.changes, *shared]
-        digests = {self._digests.of(it) for it in approved}
-        held = [it for it in found if self._digests.of(it) not in digests]
-        return _Decision(of_hosts, of_records, approved, held, warnings)
+            host_verdicts, record_verdicts = self._verdicts(moved)
+            need_approval = [*host_verdicts.changes, *record_verdicts.changes, *proxy_changes]
+        approved_digests = {self._digests.of(it) for it in approved}
+        held = [it for it in need_approval if self._digests.of(it) not in approved_digests]
+        return _Decision(host_verdicts, record_verdicts, approved, held, warnings)
 
     def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts]:
         """Return the verdicts on hosts and on records, given those whose move is approved."""
@@ -121,14 +122,17 @@ class _Guard:
         )
 
     def declare(self, decision: _Decision) -> PlanBuilder:
-        """Return what the run declares: no held change, but every new block and first login."""
+        """Return what the run declares: the desired state without the held changes.
+
+        A new block, or a login for a host that had none, is deployed even during a hold.
+        """
         request, hosts, notices = self._request, self._hosts, self._notices
         builder = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
         builder.hold(decision.held)
         # The run is refused as a whole, so it may deploy nothing but new protection.
         if request.protects_only:
             refused_run.restrict(builder, request, hosts, self._desired)
-        added_protection.add(builder, request, hosts, self._asked, self._desired)
+        added_protection.add(builder, request, hosts, self._requested, self._desired)
         builder.block_unfinished_moves(hosts, notices)
         if self._shared_host_guard:
             # This records the approved routes of each host behind a proxy, and blocks hosts if
@@ -146,8 +150,8 @@ class _Guard:
         # Pangolin's list of roles and users, if the run has read it.
         members = snapshot.published.members if snapshot.published else None
         approved_removals = ids_of(it for it in decision.approved if it.verdict in REMOVALS)
-        # Who has removed each subject. Only those that are missing here count towards the limit.
-        reasons = {
+        # The cause of each removal that is exempt from the limit. All others count as pic's own.
+        removed_by = {
             **dict.fromkeys(hosts.garbage_collected(builder.resources), GoneBy.KUBERNETES),
             **{it.id: GoneBy.OWNER for it in of_hosts.removed if of_hosts.is_exempt(it)},
             **{
@@ -158,9 +162,9 @@ class _Guard:
             **dict.fromkeys(approved_removals, GoneBy.ACKNOWLEDGED),
         }
         # These hosts are removed because another stack had them first.
-        lost = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
+        lost_to_other_stack = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
         memory = request.memory.for_next_register(
-            builder.resources.keys() | builder.withheld.keys(), lost
+            builder.resources.keys() | builder.withheld.keys(), lost_to_other_stack
         )
         return RegisterBuilder(
             memory,
@@ -170,9 +174,10 @@ class _Guard:
             serials=snapshot.state.serials if snapshot.state else {},
             held=ids_of([*decision.held, *decision.warnings]),
             approved=self._approved_ids(decision),
-            # `silent` is set if Pangolin did not answer, and `unanswered` if Pi-hole did not.
+            # The entries of a target that did not answer stay as they are.
             keeps_hosts=snapshot.hosts_unread is not None,
             keeps_records=snapshot.records_unread is not None,
+            # If the operator's CRD has no fields for a login and a block, the register keeps them.
             keeps_protection=not snapshot.schema.protection,
             pihole="" if snapshot.records is None else request.settings.pihole_url,
             role_ids={role.name: role.id for role in members.roles} if members else {},
@@ -184,7 +189,7 @@ class _Guard:
             removed_access=hosts.removed_access(builder.resources),
             marks=hold_marks.after(request, decision.held, builder, hosts, self._records),
             default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
-        ).register(builder.resources, builder.records, reasons)
+        ).register(builder.resources, builder.records, removed_by)
 
     def _approved_ids(self, decision: _Decision) -> set[str]:
         """Return the ids of the hosts and records for which this run uses up a digest."""
@@ -199,16 +204,19 @@ class _Guard:
         request, notices, resources = self._request, self._notices, builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.after(register, self._approved_ids(decision))
-        held = [_with_withheld_note(it, builder.withheld, resources) for it in decision.held]
-        held = [_with_given_up_note(it, builder) for it in held]
-        for change in held:
+        held_changes = [
+            _with_withheld_note(it, builder.withheld, resources) for it in decision.held
+        ]
+        held_changes = [_with_given_up_note(it, builder) for it in held_changes]
+        for change in held_changes:
             notices.put(_notice(change))
         widened_hosts.report_unapproved(
             request, decision.of_hosts.unapproved_widenings, resources, notices
         )
         if self._shared_host_guard:
             self._shared_host_guard.warn(resources, digests)
-        reported, planned = [_as_held(it, digests.of(it)) for it in held], self._hosts.planned
+        reported = [_as_held(it, digests.of(it)) for it in held_changes]
+        planned = self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
             records=tuple(builder.records[name] for name in sorted(builder.records)),
@@ -216,10 +224,13 @@ class _Guard:
             register=register,
             no_host_survives=decision.of_hosts.nothing_survives and not request.protects_only,
             no_record_survives=decision.of_records.nothing_survives and not request.protects_only,
-            next_change=_next_change(request, held),
-            asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held)},
+            next_change=_next_change(request, held_changes),
+            # The access that the sources ask for, for each host with a held change.
+            asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held_changes)},
             # The same changes, with the digests that earlier releases printed for them.
-            held_earlier=tuple(_as_held(it, old) for it in held for old in digests.earlier(it)),
+            held_earlier=tuple(
+                _as_held(it, old) for it in held_changes for old in digests.earlier(it)
+            ),
         )
         self._approvals.report_unused(judged, notices)
         return judged
@@ -241,8 +252,8 @@ def _shared_host_guard(
 def _as_held(change: GuardedChange, digest: str) -> Held:
     """Return a held change in the form that the plan and the reports have.
 
-    `difference` is the old and the new value, `meanwhile` says what the subject does during the
-    hold, and `opens` whether the change would make the host public.
+    `difference` is the old and the new value. `meanwhile` says in words what becomes of the subject
+    during the hold. `opens` is true if the change would make the host public.
     """
     name, namespace = change.subject.id, change.subject.entry.namespace
     return Held(
@@ -272,10 +283,10 @@ def _with_withheld_note(
 
 
 def _with_given_up_note(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-    """Return a held change, with a note in `meanwhile` if it leaves the subject to nobody.
+    """Return a held change, with a note in `meanwhile` if its subject is removed for now.
 
-    That happens if the owner has given the subject up, and its move to another namespace is held.
-    The note reads like "is removed, and stays reserved for shop (login)".
+    That happens if the old owner no longer asks for the subject, and its move to another namespace
+    is held. The note reads like "is removed, and stays reserved for shop (login)".
     """
     subject = change.subject
     if not change.is_given_up or subject.id in builder.resources or subject.id in builder.records:
@@ -292,18 +303,18 @@ def _with_given_up_note(change: GuardedChange, builder: PlanBuilder) -> GuardedC
 def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
     """Return a resource whose `unmanaged` has the protection that others have set in Pangolin.
 
-    The resource is unchanged if there is no such protection, or no live resource that pic updates
-    in place. `OPEN` is the policy without any protection.
+    The resource is unchanged if there is no such protection, or if pic creates or replaces the live
+    resource. `OPEN` is the policy without any protection.
     """
     live = hosts.current(resource)
     if live is None or not effective_access.keeps(resource, live):
         return resource
-    policy = live.policy
+    live_policy = live.policy
     # If login and rules come from a policy that is `shared` in Pangolin, none of them is pic's.
-    others = unmanaged.of(policy, OPEN if policy.shared else resource.spec.policy)
-    if policy.shared:
-        others = replace(others, sso=policy.sso)
-    return resource if others is OPEN else replace(resource, unmanaged=others)
+    set_by_others = unmanaged.of(live_policy, OPEN if live_policy.shared else resource.spec.policy)
+    if live_policy.shared:
+        set_by_others = replace(set_by_others, sso=live_policy.sso)
+    return resource if set_by_others is OPEN else replace(resource, unmanaged=set_by_others)
 
 
 def _failed_moves(
@@ -324,8 +335,8 @@ def _failed_moves(
             f" host: {why}"
         )
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
-        if lives := inventory.ours_for(host):
-            staying[host] = live_form(lives[0])
+        if live_objects := inventory.ours_for(host):
+            staying[host] = live_form(live_objects[0])
     return staying
 
 
@@ -362,11 +373,11 @@ def _verb(change: GuardedChange) -> str:
 
 def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
     """Return the first time at which a held change may pass without approval; empty for never."""
-    moments = list(_release_times(request, held))
+    moments = list(_hold_end_times(request, held))
     return timestamp(min(moments)) if moments else ""
 
 
-def _release_times(request: PlanRequest, held: Sequence[GuardedChange]) -> Iterator[datetime]:
+def _hold_end_times(request: PlanRequest, held: Sequence[GuardedChange]) -> Iterator[datetime]:
     """Yield the times at which held changes may pass without an approval.
 
     A held move may pass when the old owner's reservation of the name ends. A held removal may pass

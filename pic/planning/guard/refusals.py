@@ -70,17 +70,20 @@ def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
 
 
 def may_add_protection(changes: Changes, settings: Settings) -> bool:
-    """Say whether a run is refused only for removing everything, so it may still add protection."""
+    """Say whether a refused run may still add blocks and logins.
+
+    It may if the only reason for the refusal is that it would remove all hosts or all records.
+    """
     refusals = refusals_of(changes, settings)
-    # Of these refusals, an approval can lift only that for removing everything.
+    # That reason is the only one of these refusals that a user can approve (`acknowledgeable`).
     return bool(refusals) and all(it.acknowledgeable for it in refusals)
 
 
 def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings: Settings) -> None:
-    """Refuse a run if the engine would remove too many hosts that the plan does not remove.
+    """Refuse a run if the engine would remove too many hosts beyond those in the plan.
 
-    Pulumi's engine deletes whatever its state has and the plan lacks, also hosts that the guard has
-    not seen. The digest of the run lifts this refusal.
+    Pulumi's engine deletes whatever its state has and the plan lacks, including hosts that the
+    guard has not seen. The digest of the run lifts this refusal.
 
     Args:
         changes: What the plan would do. Its `removed` includes the engine's removals.
@@ -99,16 +102,14 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
         f" {wording.setting('maxRemovalRatio')} {settings.max_removal_ratio:g}):"
         f" {_listed([live.host for live in removed])}."
     )
-    # The digest that has lifted a refusal of the plan must not lift this one too. The digest
-    # depends on these two flags, so clearing them gives another one.
+    # An approval to remove everything must not lift this refusal too. These two flags are part of
+    # the digest, so clearing them gives this refusal a digest of its own.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
     if refusals := _unapproved([Refusal(text)], changes, settings):
-        # The next run needs the digests of this one again.
-        with_earlier_digests = Approve(
-            ",".join(filter(None, (settings.acknowledge, changes.digest)))
-        )
-        text = _message(refusals, settings, wording.approval(with_earlier_digests.digest))
-        raise _error(text, refusals, changes, with_earlier_digests)
+        # The next run needs the digests that this run was given, and the new one.
+        remedy = Approve(",".join(filter(None, (settings.acknowledge, changes.digest))))
+        text = _message(refusals, settings, wording.approval(remedy.digest))
+        raise _error(text, refusals, changes, remedy)
 
 
 def _unapproved(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
@@ -133,11 +134,14 @@ def _error(
 
 
 def _message(
-    refusals: Sequence[Refusal], settings: Settings, command: str, closed: Sequence[str] = ()
+    refusals: Sequence[Refusal],
+    settings: Settings,
+    command: str,
+    newly_protected: Sequence[str] = (),
 ) -> str:
     """Return the text of all refusals, which ends with the command if an approval lifts them.
 
-    `closed` names the hosts that got a block or a login in spite of the refusal.
+    `newly_protected` names the hosts that got a block or a login in spite of the refusal.
     """
     lines = [refusal.message for refusal in refusals]
     if not all(refusal.acknowledgeable for refusal in refusals):
@@ -145,30 +149,29 @@ def _message(
     if settings.acknowledge:
         lines.append(f"The digest {settings.acknowledge} approves other changes.")
     advice = "Nothing was changed. If this is intended, approve exactly these changes"
-    if closed:
+    if newly_protected:
         advice = (
-            f"pic has deployed only the protection of {_listed(closed)}. If the removal is"
+            f"pic has deployed only the protection of {_listed(newly_protected)}. If the removal is"
             " intended, approve it"
         )
     lines.append(f"{advice}: {command}")
     return "\n".join(lines)
 
 
-def check_cluster(cluster_id: str, settings: Settings, place: str = "") -> None:
-    """Refuse any cluster but the one of the stack, before anything else is asked.
+def check_cluster(cluster_id: str, settings: Settings, connection: str = "") -> None:
+    """Raise an error if pic has read a cluster other than the stack's.
 
     Args:
         cluster_id: The id of the cluster that was read.
         settings: Has the id of the cluster of the stack.
-        place: Says what leads to the cluster that was read, such as a context; empty if nothing
-            does.
+        connection: How pic reached the cluster, as in `context prod leads to URL`; may be empty.
 
     Raises:
         RefusedError: The cluster is not the one of `pic:clusterId`.
     """
-    leading = f"The {place}. " if place else ""
+    connection_note = f"The {connection}. " if connection else ""
     for refusal in _wrong_cluster(cluster_id, settings):
-        raise RefusedError(f"{refusal.message}\n{leading}Nothing was changed.")
+        raise RefusedError(f"{refusal.message}\n{connection_note}Nothing was changed.")
 
 
 def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
@@ -233,7 +236,8 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
             noun = part.noun
             count = part.live_count
             what = f"The only live {noun.one}" if count == 1 else f"All {count} live {noun.many}"
-            # The others are held, because their sources may still arrive.
+            # Some removals are held, because pic has not seen their sources, which may still
+            # arrive.
             if changes.held and len(part.removals) < count:
                 what = f"All {noun.many} that pic has seen with a source"
             yield Refusal(f"{what} would be removed: {_listed(part.removals)}.")

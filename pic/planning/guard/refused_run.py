@@ -16,11 +16,11 @@ from pic.planning.ownership.memory import PlanRequest
 def restrict(
     builder: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
 ) -> None:
-    """Keep each live host and record as it is, except for blocks and first logins. Create none.
+    """Reduce `builder` to what a refused run may deploy: new protection for live hosts.
 
-    This is all that a refused run may deploy. `builder` is changed in place. A port whose Service
-    asks for protection or is switched off gets disabled. The register entries of DNS records, and
-    of hosts that are not live, stay `untouched`.
+    A live host stays as it is, but may get a block, or a login if it had none. A port is disabled
+    if its Service asks for protection or is switched off. Nothing is created. DNS records stay as
+    they are. `builder.untouched` gets the names whose register entries must not change.
     """
     changed, register = _changed_hosts(builder, request), request.memory.register
     for name in {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}:
@@ -35,7 +35,8 @@ def restrict(
         elif name in changed:
             builder.put(name, _only_protected(host, builder))
             if name in builder.resources:
-                # To undo a rename that someone made in Pangolin would publish the old name.
+                # If someone has renamed the host in Pangolin, the new name stays. Otherwise this
+                # run would publish the old name again.
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
     builder.records = _live_records(builder, request)
     builder.untouched.update(register.records)
@@ -43,9 +44,10 @@ def restrict(
 
 def _changed_hosts(builder: PlanBuilder, request: PlanRequest) -> frozenset[str]:
     """Return the hosts that the run would create, change or remove if it were not refused."""
-    plan, has_owners = Plan(tuple(builder.resources.values())), request.settings.owner_references
+    plan = Plan(tuple(builder.resources.values()))
+    owner_references = request.settings.owner_references
     changes = between(
-        request.snapshot, plan, request.stack, request.memory, owner_references=has_owners
+        request.snapshot, plan, request.stack, request.memory, owner_references=owner_references
     )
     return changes.names
 

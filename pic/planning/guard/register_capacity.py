@@ -23,8 +23,8 @@ from pic.planning.ownership.next_register import RegisterBuilder
 Entry = HostEntry | RecordEntry
 # A new entry, and the old one that stays if the new one does not fit.
 EntryChange = tuple[Entry, Entry | None]
-# In bytes. Only namespaces with a small share of a bucket may fill it beyond _SHARED.
-_FULL, _SHARED, _SMALL_SHARE_BYTES = 1_000_000, 900_000, 32_000
+# In bytes. Only namespaces with a small share of a bucket may fill it beyond _SOFT_LIMIT.
+_HARD_LIMIT, _SOFT_LIMIT, _SMALL_SHARE_BYTES = 1_000_000, 900_000, 32_000
 # What an entry may gain in any case: a login, a block, and the time and cause of a removal.
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
@@ -76,21 +76,22 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
 
 
 def _keep_host(
-    resources: dict[str, Resource], host: str, old: Entry | None, inventory: Inventory
+    resources: dict[str, Resource], host: str, stored_entry: Entry | None, inventory: Inventory
 ) -> Resource:
     """Replace a host in `resources` by its live form, or drop it. Return the desired resource.
 
-    The live form still gets a requested login or block. `old` is the host's stored entry, if any.
+    The live form still gets a requested login or block.
     """
     wanted = resources.pop(host)
-    if lives := inventory.ours_for(host):
-        held = live_form(lives[0])
-        # A resource in Pangolin has no owners, so the source in its old entry stays the owner.
-        old_source = (old.namespace, old.source) if old else None
-        owners = held.owners or tuple(
+    if live_objects := inventory.ours_for(host):
+        kept = live_form(live_objects[0])
+        # A resource in Pangolin names no owners, so the source in the stored entry stays the owner.
+        # An owner's `entry` is its kind and name, such as `Ingress/web`.
+        old_source = (stored_entry.namespace, stored_entry.source) if stored_entry else None
+        owners = kept.owners or tuple(
             it for it in wanted.owners if (it.namespace, it.entry) == old_source
         )
-        resources[host] = _with_login_and_block(replace(held, owners=owners), wanted)
+        resources[host] = _with_login_and_block(replace(kept, owners=owners), wanted)
     return wanted
 
 
@@ -103,17 +104,20 @@ def _keep_record(records: dict[str, Record], name: str, old: Entry | None) -> Re
 
 
 def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
-    """Say whether a bucket may be full, by an estimate that spares most runs the measuring.
+    """Say whether a bucket may be full. This cheap estimate saves most runs the exact check.
 
-    The estimate gives each host the size of the longest entry without access, and each record half
-    of that. It adds the access, the tenants and the protection by others that a host has.
+    Each host counts as the longest possible entry without access settings, and each record as half
+    of that. A host's access settings, its tenants and the protection that others have set are
+    added.
     """
-    old = request.memory.register
-    hosts = Counter(map(bucket_of, {*old.hosts, *(it.host for it in desired.resources)}))
-    bucket_bytes = Counter({digit: count * _PLAIN_ENTRY_BYTES for digit, count in hosts.items()})
+    register = request.memory.register
+    host_counts = Counter(map(bucket_of, {*register.hosts, *(it.host for it in desired.resources)}))
+    bucket_bytes = Counter(
+        {bucket: count * _PLAIN_ENTRY_BYTES for bucket, count in host_counts.items()}
+    )
     extra_bytes: Counter[str] = Counter()
     for host, access, tenants in (
-        *[(it.host, it.access, (*it.tenants, *it.shared)) for it in old.hosts.values()],
+        *[(it.host, it.access, (*it.tenants, *it.shared)) for it in register.hosts.values()],
         *[(it.host, it.spec.access, it.tenants) for it in desired.resources],
     ):
         if access is not NO_ACCESS or tenants:
@@ -121,15 +125,15 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
             # bytes.
             more = len(bucket_data.encoded(as_json(access))) + 64 * len(tenants)
             extra_bytes[host] = max(extra_bytes[host], more)
-    for host, entry in old.hosts.items():
+    for host, entry in register.hosts.items():
         if entry.unmanaged is not OPEN:
             extra_bytes[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
     for host, more in extra_bytes.items():
         bucket_bytes[bucket_of(host)] += more
-    for name in {*old.records, *map(record_id, desired.records)}:
+    for name in {*register.records, *map(record_id, desired.records)}:
         bucket_bytes[bucket_of(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
-    # Up to `_SHARED` bytes, every namespace may add to a bucket.
-    return any(size > _SHARED for size in bucket_bytes.values())
+    # Below the soft limit, every change fits.
+    return any(size > _SOFT_LIMIT for size in bucket_bytes.values())
 
 
 def _fixed_and_optional(
@@ -140,25 +144,25 @@ def _fixed_and_optional(
 ) -> tuple[list[Entry], list[EntryChange]]:
     """Return the entries that a bucket gets in any case, and the changes that can be left out.
 
-    A change is a pair of the new entry and the stored one, if any. It can be left out if it adds an
-    entry or alters a field that may be long. Entries of removed subjects, of kept hosts, and of
-    live hosts without a stored entry are fixed.
+    A change is a pair: the new entry, and the stored one or None. A change can be left out if it
+    adds an entry, or alters a field that may be long. That never applies to a removed subject, a
+    held host, or a live host that has no stored entry.
     """
-    known = request.memory.register
+    register = request.memory.register
     fixed: list[Entry] = []
     changes: list[EntryChange] = []
     for entry in entries:
         old: Entry | None
         if entry.gone:
-            old, can_wait = None, False
+            old, is_optional = None, False
         elif isinstance(entry, HostEntry):
-            old = known.hosts.get(entry.host)
+            old = register.hosts.get(entry.host)
             # A live host needs an entry in any case.
             is_unregistered = old is None and bool(inventory.ours_for(entry.host))
-            can_wait = not (resources[entry.host].held or is_unregistered)
+            is_optional = not (resources[entry.host].held or is_unregistered)
         else:
-            old, can_wait = known.records.get(entry.record), True
-        if can_wait and (old is None or _long_parts(old) != _long_parts(entry)):
+            old, is_optional = register.records.get(entry.record), True
+        if is_optional and (old is None or _long_parts(old) != _long_parts(entry)):
             changes.append((entry, old))
         else:
             fixed.append(entry)
@@ -166,7 +170,7 @@ def _fixed_and_optional(
 
 
 def _long_parts(entry: Entry) -> tuple[object, ...]:
-    """Return the fields of an entry whose change can outgrow the spare bytes that it has."""
+    """Return the fields of an entry that can grow by more than the bytes reserved for it."""
     if isinstance(entry, RecordEntry):
         return entry.namespace, entry.source
     return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants
@@ -175,10 +179,10 @@ def _long_parts(entry: Entry) -> tuple[object, ...]:
 def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryChange]:
     """Yield the changes that do not fit. Namespaces that need the least room are served first.
 
-    Namespaces with a small share of the bucket may fill it to `_FULL` bytes. All others must stay
-    within the lower limit `_SHARED`, so that no large namespace can crowd out the small ones.
+    Namespaces with a small share of the bucket may fill it up to `_HARD_LIMIT`. All others must
+    stay within `_SOFT_LIMIT`, so that no large namespace can crowd out the small ones.
     """
-    if not changes or _bucket_size(fixed, changes, len(changes)) <= _SHARED:
+    if not changes or _bucket_size(fixed, changes, len(changes)) <= _SOFT_LIMIT:
         return
     shares: Counter[str] = Counter()
     for entry in (*fixed, *(new for new, _ in changes)):
@@ -191,9 +195,9 @@ def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryC
 
     ordered = sorted(changes, key=order)
     small_count = sum(shares[new.namespace] <= _SMALL_SHARE_BYTES for new, _ in ordered)
-    count = _count_fitting(fixed, ordered, range(small_count + 1), _FULL)
+    count = _count_fitting(fixed, ordered, range(small_count + 1), _HARD_LIMIT)
     if count == small_count:
-        count = _count_fitting(fixed, ordered, range(small_count, len(ordered) + 1), _SHARED)
+        count = _count_fitting(fixed, ordered, range(small_count, len(ordered) + 1), _SOFT_LIMIT)
     yield from ordered[count:]
 
 
@@ -230,15 +234,18 @@ def _entry_size(entry: Entry | None) -> int:
     return bucket_data.size(bucket_data.data(Bucket(), [entry])) if entry else 0
 
 
-def _with_login_and_block(held: Resource, wanted: Resource) -> Resource:
-    """Return a kept host with the login and the block of `wanted`, which always have room."""
-    live, requested = held.spec.http, wanted.spec.http
+def _with_login_and_block(kept: Resource, wanted: Resource) -> Resource:
+    """Return a kept host with the login and the block of `wanted` added.
+
+    Those two always fit into the register, because each entry has spare bytes for them.
+    """
+    live, requested = kept.spec.http, wanted.spec.http
     http = replace(
         live,
         sso=requested.sso or live.sso,
         block_access=requested.block_access or live.block_access,
     )
-    return replace(held, spec=replace(held.spec, http=http))
+    return replace(kept, spec=replace(kept.spec, http=http))
 
 
 def _message(entry: Entry) -> str:

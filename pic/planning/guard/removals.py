@@ -26,15 +26,16 @@ def beyond_limits(
     memory: Memory,
     live: Mapping[str, int],
 ) -> list[Removal]:
-    """Return the removals to hold: those of each namespace over its limit, or all of them.
+    """Return the removals that exceed a limit, and so must be held.
 
-    All are held if the total of the namespaces is over the limit too.
+    A namespace over its own limit has all its removals held. If the other removals and the
+    recent ones together exceed the limit for the whole stack, every removal is held.
 
     Args:
-        removals: The hosts, or else the DNS records, that pic would remove now.
+        removals: What pic would remove now: either hosts or DNS records.
         entries: The register's entries of the same kind.
         memory: Has the limits and the time.
-        live: How many of that kind each namespace has live, which counts before the first register.
+        live: How many of that kind each namespace has live. It counts if the register has fewer.
     """
     names = {removal.name for removal in removals}
     removed_earlier = Counter(
@@ -46,13 +47,12 @@ def beyond_limits(
         namespace: memory.limits.removals(max(registered_counts[namespace], live.get(namespace, 0)))
         for namespace in {*removed_now, *removed_earlier}
     }
-    over_limit = {
-        name for name in removed_now if removed_now[name] + removed_earlier[name] > limits[name]
-    }
-    # A namespace over its limit removes nothing now, and none counts for more than its limit.
+    # The namespaces that are over their own limit.
+    over_limit = {it for it in removed_now if removed_now[it] + removed_earlier[it] > limits[it]}
+    # Held removals do not count towards the total, and no namespace adds more than its own limit.
     total = sum(
-        min(removed_earlier[name] + (0 if name in over_limit else removed_now[name]), limits[name])
-        for name in limits
+        min(removed_earlier[it] + (0 if it in over_limit else removed_now[it]), limits[it])
+        for it in limits
     )
     if total > memory.limits.removals(max(registered_counts.total(), sum(live.values()))):
         return list(removals)
@@ -78,7 +78,7 @@ def counted(
 
 
 def _namespace(entry: HostEntry | RecordEntry) -> str:
-    """Return the namespace whose limit counts an entry, which of several owners is the first."""
+    """Return the namespace whose limit an entry counts towards: of several owners, the first."""
     return entry.tenants[0] if isinstance(entry, HostEntry) and entry.tenants else entry.namespace
 
 

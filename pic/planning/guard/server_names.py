@@ -34,7 +34,7 @@ def changes(
     could receive pic's credentials. Subjects in `moving` are skipped, since their move is held
     already.
     """
-    # The files of a single commit do not say what is deployed, so all would look new.
+    # A review of manifest files alone does not know what is deployed, so every host would look new.
     if not request.snapshot.shows_what_is_new:
         return
     settings = request.settings
@@ -43,24 +43,26 @@ def changes(
         (settings.pihole_server_name, Server.PIHOLE),
         (settings.pangolin_url, Server.PANGOLIN),
     )
-    by_name = {servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))}
-    by_name |= request.snapshot.servers
-    if not by_name:
+    servers_by_name = {
+        servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))
+    }
+    servers_by_name |= request.snapshot.servers
+    if not servers_by_name:
         return
-    new = (
+    new_subjects = (
         _new_hosts(subjects)
         if isinstance(subjects, HostSubjects)
         else _new_records(request, subjects)
     )
-    for subject, place, source in new:
+    for subject, new_state, source in new_subjects:
         # The id of a record is its host with a suffix, such as `/A`.
-        server = by_name.get(servers.key_of(subject.id.partition("/")[0]))
+        server = servers_by_name.get(servers.key_of(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
             reason = (
                 f"{source} asks for the name of {server.words}, so it could receive pic's requests"
                 " and credentials"
             )
-            yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, place), reason)
+            yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, new_state), reason)
 
 
 def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
@@ -74,8 +76,8 @@ def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
         is_established = known and (known.live or known.entry.namespace == planned.namespace)
         if not is_established and not planned.adopts and planned.owners:
             subject = known or HostSubject(host, HostEntry(host, *planned.key), None, planned)
-            place = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
-            yield subject, place, planned.owners[0].about.title
+            new_state = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
+            yield subject, new_state, planned.owners[0].about.title
 
 
 def _new_records(

@@ -90,12 +90,12 @@ class HostSubject:
     def approved(self) -> AccessPolicy:
         """The access that the host may have without a new approval.
 
-        That is what pic has set by the register, together with the protection that the live objects
-        have. During a move, it lacks the locks that an unconfirmed write was to remove.
+        It combines what the register says that pic has set with the protection of the live objects.
+        During a move, it leaves out the locks that an unconfirmed write was meant to remove.
         """
         policy = effective_access.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
-        # A hold that kept these locks would put the old namespace's password before the new
-        # backend. Of a move by release 0.2, the register has only `moved_from`.
+        # If a hold kept these locks, the old namespace's password would open the new backend.
+        # Release 0.2 recorded a move only in `moved_from`.
         if self.locks_to_clear and (self.is_moving or self.entry.moved_from):
             for lock in self.locks_to_clear:
                 policy = policy.setting(Part(lock), None)
@@ -115,7 +115,8 @@ class HostSubject:
         """Say whether a resource gives the host other owners, or its object another namespace."""
         if resource.namespace != self.namespace:
             return True
-        # The entry says nothing about the owners if it is for another namespace than the object.
+        # Only the owners are left to compare. The entry knows them only if its namespace is that of
+        # the live object.
         return self.namespace == self.entry.namespace and moves.is_move(self.entry, resource)
 
     @property
@@ -131,12 +132,15 @@ class HostSubject:
 
     @property
     def about(self) -> Ref:
-        """The object for a notice about the host: its first source, or else its resource."""
+        """The object that a notice about the host is attached to.
+
+        That is the host's first source, or else its resource.
+        """
         live = self.live
         for resource in (self.planned, live):
             if resource and resource.owners:
                 return resource.owners[0].about
-        # It was read from Pangolin itself, and is no PangolinResource in the cluster.
+        # A resource that pic has read from Pangolin's API has no PangolinResource in the cluster.
         if live and live.is_observed:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
@@ -166,11 +170,10 @@ class HostSubject:
         return difference, for_digest, reason
 
     def foreign_secrets(self) -> dict[Part, str]:
-        """Return the new Secrets of the host's locks that are in no owner's namespace, by lock.
+        """Return each lock that would newly use a Secret outside the owners' namespaces.
 
-        Each is named as `namespace/name`. Only a host behind a Gateway with known owners can have
-        one: a guest's route could name its own Secret, and so choose the password of the whole
-        host.
+        The values name the Secrets as `namespace/name`. This happens only behind a Gateway, where a
+        guest's route could name its own Secret, and so choose the password of the whole host.
         """
         planned = self.planned
         if planned is None or not planned.tenants or not self.entry.owners:
@@ -258,8 +261,9 @@ class RecordSubject:
 
     @property
     def about(self) -> Ref:
-        """The object for a notice about the record, with its planned and its former sources."""
+        """The reference to the record in notices. It lists the planned and the old sources."""
         sources = [it.about for it in self.planned.owners] if self.planned else []
+        # The register has the old source as `Ingress/web`, or has none.
         kind, _, name = self.entry.source.partition("/")
         if name:
             sources.append(Ref(kind, self.entry.namespace, name))
@@ -268,9 +272,9 @@ class RecordSubject:
     def planned_move(self) -> tuple[Difference, Difference, str] | None:
         """Return the move to another namespace that the plan makes; None if the record stays.
 
-        The result has the old and the new owner for a report, the same pair for a digest of release
-        0.2, and a sentence that says which source asks for the move. Only for hosts do the two
-        pairs differ.
+        The result is the pair of old and new owner, the same pair again, and a sentence that says
+        which source asks for the move. The pair comes twice to match `HostSubject.planned_move`,
+        whose second pair is for digests of release 0.2.
         """
         entry, planned = self.entry, self.planned
         if planned is None or not planned.owners or not entry.namespace:
@@ -347,8 +351,8 @@ class GuardedChange:
     def is_about_access(self) -> bool:
         """Whether the change concerns only access, so that new backends pass while it is held.
 
-        That is so for a lock from another namespace's Secret, and for a widening. A widening at a
-        proxy, which has `tokens`, does not count.
+        That is so for a lock from another namespace's Secret, and for a widening in Pangolin. A
+        change with `tokens` is at a proxy, and does not count.
         """
         return bool(self.foreign_locks) or (self.verdict is Verdict.WEAKENED and not self.tokens)
 
@@ -384,10 +388,12 @@ class HostSubjects:
         self._memory, self._inventory = request.memory, inventory
         self._ours = inventory.ours
         self.planned = planned
+        # The planned hosts that are live or registered.
         self.known = {it.id: it for it in filter(None, map(self._known_host, planned.values()))}
         self.entries = self._memory.register.hosts.values()
         self.live_ids = {live.host for live in self._ours}
         self.live_counts = Counter(live.namespace for live in self._ours)
+        # A limit may allow a share of this number of hosts.
         self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
 
     def why_retargeted(self) -> str:
@@ -405,16 +411,15 @@ class HostSubjects:
         )
 
     @cached_property
-    def _ingresses(self) -> Mapping[str, Ingress]:
-        """The sources in the snapshot, by their uid as a label has it."""
+    def _sources_by_uid(self) -> Mapping[str, Ingress]:
+        """The sources in the snapshot, by uid. Each uid is in the form of a label value."""
         return {names.label_value(it.uid): it for it in self._snapshot.ingresses}
 
     @cached_property
     def _existing_uids(self) -> frozenset[str]:
         """The uids of all sources that exist, including those that pic cannot parse."""
         unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
-        # The keys of `_ingresses` are uids.
-        return frozenset((*self._ingresses, *unreadable))
+        return frozenset((*self._sources_by_uid, *unreadable))
 
     def removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
         """Yield each live host that pic would delete, except those that Kubernetes deletes.
@@ -428,20 +433,20 @@ class HostSubjects:
 
     def live(self, host: str) -> HostSubject | None:
         """Return the subject of a live host, whether it is planned or not; None if not live."""
-        lives = self._inventory.ours_for(host)
-        if not lives:
+        live_objects = self._inventory.ours_for(host)
+        if not live_objects:
             return None
         if host in self.known:
             return self.known[host]
         return self._host_subject(
-            self._memory.entry(host) or entry_of_live(lives[0]), lives[0], None
+            self._memory.entry(host) or entry_of_live(live_objects[0]), live_objects[0], None
         )
 
     def with_history(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that has existed before; None for a new host.
 
-        Unlike `known`, this also finds a host that is taken over, is being deleted, or has only an
-        expired entry with a protection.
+        `known` has only live and registered hosts. This also finds a host that pic takes over, a
+        host that is being deleted, and a protected host whose register entry has expired.
         """
         if known := self.known.get(resource.host):
             return known
@@ -462,9 +467,9 @@ class HostSubjects:
     def removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
         """Return the access of each live host that the run removes, for the register to keep.
 
-        `staying` has the hosts that exist after the run. A host that `is_observed` was read from
-        Pangolin itself, and always counts. Tenants can write an operator's objects, so those count
-        only while the register is empty.
+        `staying` has the hosts that exist after the run. Once the register has hosts, only hosts
+        that were read from Pangolin itself (`is_observed`) are included. The operator's objects are
+        not trusted then, because tenants can edit them.
         """
         removed = list(self.removed(staying))
         if self._memory.register.hosts:
@@ -478,16 +483,17 @@ class HostSubjects:
         return any(staying_uids & _owner_uids(live) for live in self._ours)
 
     def is_given_up(self, host: str) -> bool:
-        """Say whether the owner has given up a host that the plan moves to another namespace.
+        """Say whether a planned move takes a host away from all its present owners.
 
-        That is not so if the owner only starts or stops using a Gateway of another namespace.
+        The answer is False if only the host's object moves, because its owner starts or stops using
+        a Gateway in another namespace.
         """
         return moves.changes_owners(self.known[host].entry, self.planned[host])
 
     def is_disabled(self, subject: Subject) -> bool:
         """Say whether every Ingress of a live host has switched pic off."""
         uids = _owner_uids(subject.live) if isinstance(subject.live, LiveResource) else set()
-        owners = [self._ingresses[uid] for uid in uids & self._ingresses.keys()]
+        owners = [self._sources_by_uid[uid] for uid in uids & self._sources_by_uid.keys()]
         return bool(owners) and all(map(self._is_off, owners))
 
     def _is_off(self, ingress: Ingress) -> bool:
@@ -505,9 +511,10 @@ class HostSubjects:
         return conflict is not None and conflict.is_lost
 
     def garbage_collected(self, staying: Collection[str]) -> Iterator[str]:
-        """Yield the registered hosts that do not stay, and leave no object for pic to delete.
+        """Yield the registered hosts that disappear without a deletion by pic.
 
         Their objects are gone already, or Kubernetes deletes them together with their sources.
+        `staying` has the hosts that exist after the run.
         """
         for host in self._memory.register.hosts.keys() - staying:
             if all(map(self._is_garbage, self._inventory.ours_for(host))):
@@ -515,12 +522,16 @@ class HostSubjects:
 
     def _known_host(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that is live or registered; None for a new host."""
-        entry, lives = self._memory.entry(resource.host), self._inventory.ours_for(resource.host)
-        live = lives[0] if lives else None
-        if len(lives) > 1:
-            # Of several objects, the remembered one counts, else the one that stays.
-            preferred = (entry.key if entry else None, resource.key)
-            live = min(lives, key=lambda it: preferred.index(it.key) if it.key in preferred else 2)
+        entry = self._memory.entry(resource.host)
+        live_objects = self._inventory.ours_for(resource.host)
+        live = live_objects[0] if live_objects else None
+        if len(live_objects) > 1:
+            # Of several objects, take the registered one, else the planned one, else the first.
+            preferred_keys = (entry.key if entry else None, resource.key)
+            live = min(
+                live_objects,
+                key=lambda it: preferred_keys.index(it.key) if it.key in preferred_keys else 2,
+            )
         # If the register disagrees with the live object about the namespace, the object counts.
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
@@ -538,9 +549,11 @@ class HostSubjects:
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.access_to_clear(host)
-        # `to_clear` is None in each part that no unconfirmed write was to remove.
-        unset_locks = (it for it in LOCKS if it not in entry.access.locks)
-        locks_to_clear = frozenset(it for it in unset_locks if getattr(to_clear, it) is not None)
+        # `to_clear` has a value for each part that an unconfirmed write was meant to remove.
+        locks_not_in_entry = (it for it in LOCKS if it not in entry.access.locks)
+        locks_to_clear = frozenset(
+            it for it in locks_not_in_entry if getattr(to_clear, it) is not None
+        )
         # In a rebuilt cluster, the source of a resource in Pangolin may still arrive. An operator's
         # object (not `is_observed`) names its own source, so pic need not wait for that source.
         is_awaited = bool(live and live.is_observed) and self._memory.is_awaited(host)
@@ -551,9 +564,9 @@ class HostSubjects:
     def _objects(self, host: str, planned: Resource | None) -> list[LiveResource]:
         """Return a host's live objects: this stack's, one to take over, those being deleted."""
         inventory = self._inventory
-        taken = inventory.taken_over(host, planned.key) if planned else ()
-        # A host that loses its object for a moment must not lose its login with it.
-        return [*inventory.ours_for(host), *taken, *inventory.going_for(host)]
+        taken_over = inventory.taken_over(host, planned.key) if planned else ()
+        # Objects that are being deleted count, so that a host keeps its login when it is recreated.
+        return [*inventory.ours_for(host), *taken_over, *inventory.going_for(host)]
 
     def _is_garbage(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone.
@@ -577,9 +590,12 @@ class RecordSubjects:
     """Finds the DNS records that the guard judges. Its members are those of `HostSubjects`."""
 
     def __init__(
-        self, request: PlanRequest, planned: Mapping[str, Record], perhaps_wanted: Collection[str]
+        self,
+        request: PlanRequest,
+        planned: Mapping[str, Record],
+        of_unreadable_sources: Collection[str],
     ) -> None:
-        self._perhaps_wanted = perhaps_wanted
+        self._of_unreadable_sources = of_unreadable_sources
         self._snapshot, self._memory = request.snapshot, request.memory
         records = request.snapshot.records
         self._live = {record_id(it): it for it in markers.managed_records(records or (), planned)}
@@ -616,9 +632,10 @@ class RecordSubjects:
         return any((entry.namespace, entry.source) in owners for entry in entries)
 
     def is_given_up(self, name: str) -> bool:
-        """Say whether a record would be removed if no other namespace asked for it.
+        """Say whether pic would remove a record if the new namespace did not ask for it.
 
-        That holds for each record, unless pic doubts that it is ours or that its source is gone.
+        The answer is False if the record may belong to another stack, or to a source that pic
+        cannot read.
         """
         return name not in self._never_removed
 
@@ -633,7 +650,7 @@ class RecordSubjects:
 
     @cached_property
     def _foreign(self) -> Mapping[str, list[LiveRecord]]:
-        """The live records of other owners that have the id of one of this stack's, by that id."""
+        """The live records of others that have the same id as a record of this stack, by id."""
         found: dict[str, list[LiveRecord]] = {}
         for record in (self._snapshot.records or ()) if self._memory.other_stacks else ():
             if not record.ours and record_id(record) in self._live:
@@ -642,14 +659,15 @@ class RecordSubjects:
 
     @cached_property
     def _never_removed(self) -> Collection[str]:
-        """The ids of the live records that may not be ours, or may have an unreadable source.
+        """The ids of the live records that pic never deletes.
 
-        pic never deletes those.
+        Such a record may belong to another stack, or to a source that pic cannot read.
         """
         live = self._live.values()
         # With no planned ids, `managed_records` yields only the records that are surely ours.
-        sure = set(map(record_id, markers.managed_records(live, ())))
-        return (self.live_ids - sure) | self.live_ids.intersection(self._perhaps_wanted)
+        surely_ours = set(map(record_id, markers.managed_records(live, ())))
+        maybe_foreign = self.live_ids - surely_ours
+        return maybe_foreign | self.live_ids.intersection(self._of_unreadable_sources)
 
     def _subject(self, name: str) -> RecordSubject:
         """Return the subject of a record, with an empty entry if no register has the record.
@@ -662,7 +680,8 @@ class RecordSubjects:
             )
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         live = self._live.get(name)
-        # Its source may still arrive if pic knows it only by its marker, or after a rebuild.
+        # The source may still arrive after a rebuild of the cluster, or if the record has this
+        # stack's marker but no register entry (`UNPROVEN`).
         is_awaited = live is not None and (
             live.doubt == markers.UNPROVEN or self._memory.is_awaited(name)
         )
