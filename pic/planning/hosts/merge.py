@@ -37,6 +37,7 @@ from pic.planning.hosts import (
     unclear_protection,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts.merged_host import MergedHost
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
 from pic.planning.notice_log import NoticeLog
@@ -77,28 +78,6 @@ _KEEPS_ITS_NAME = frozenset(
         OwnerKind.PREDECESSOR,
     }
 )
-
-
-@frozen
-class MergedHost:
-    """What the claims on one host amount to.
-
-    Attributes:
-        resource: None if the host should not exist.
-        obstacles: Why the host is held or has no resource. The first one is the decisive one.
-        requested: The protection that the claims ask for; None if the host is not live.
-        is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
-    """
-
-    claimed: ClaimedHost
-    resource: Resource | None = None
-    obstacles: Sequence[Problem] = ()
-    requested: RequestedAccess | None = None
-    is_behind_proxy: bool = False
-
-    def stopped_by(self, problem: Problem, resource: Resource | None) -> "MergedHost":
-        """Return the host with one more obstacle, and with the resource that it gets instead."""
-        return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
 
 
 @frozen

@@ -12,7 +12,8 @@ from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, RefusedClaim, by_source
 from pic.planning.hosts.claiming import optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims
-from pic.planning.hosts.merge import MergedHost, Merger
+from pic.planning.hosts.merge import Merger
+from pic.planning.hosts.merged_host import MergedHost
 from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules

@@ -19,7 +19,8 @@ from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
-from pic.planning.hosts.merge import MergedHost, Merger
+from pic.planning.hosts.merge import Merger
+from pic.planning.hosts.merged_host import MergedHost
 from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.public_ports import port_lists
 from pic.planning.hosts.public_ports.port_lists import PortEntry
