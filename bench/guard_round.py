@@ -2,7 +2,7 @@
 
     PYTHONPATH=TREE python bench/guard_round.py FILE KEY=VALUE...
 
-It uses only what the commit of `bench.guard.YARDSTICK` has too.
+It also runs on the commit of `bench.guard.YARDSTICK`.
 """
 
 import gc
@@ -10,12 +10,19 @@ import json
 import sys
 import time
 from collections.abc import Sequence
+from importlib import import_module
 from pathlib import Path
 
-from pic.run import fingerprint, plan_steps, stack_config
+from pic.run import fingerprint, stack_config
 from pic.snapshot import assemble, snapshot_file
 
 STACK = "bench"
+
+if Path(fingerprint.__file__).with_name("plan_steps.py").exists():
+    from pic.run.plan_steps import changes_for, plan_for, with_ownership
+else:
+    earlier = import_module("pic.run.planning")  # the names in the yardstick's commit
+    changes_for, plan_for, with_ownership = earlier.changes_for, earlier.plan_for, earlier.decided
 
 
 def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
@@ -25,10 +32,10 @@ def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
     start = time.process_time()
     snapshot = assemble.snapshot(raw)
     parsed = time.process_time()
-    snapshot = plan_steps.with_ownership(config, snapshot)
-    plan = plan_steps.plan_for(config, snapshot)
+    snapshot = with_ownership(config, snapshot)
+    plan = plan_for(config, snapshot)
     planned = time.process_time()
-    changes = plan_steps.changes_for(config, snapshot, plan)
+    changes = changes_for(config, snapshot, plan)
     compared = time.process_time()
     fingerprint.digest(plan, config.settings)
     end = time.process_time()
