@@ -19,7 +19,7 @@ from tests.support.wording import says
 NOT_FOR_A_COMPONENT = re.compile(r"pic:|pic (?:init|up|destroy)|PIHOLE_URL|TARGET_IP|KUBECONFIG")
 
 
-@pytest.fixture(params=[ComponentRenderer, Package], autouse=True)
+@pytest.fixture(params=[ComponentRenderer, Package], ids=["Component", "Package"], autouse=True)
 def renderer(request):
     with wording.using(request.param(stack_flags="--stack dev")):
         yield wording.current()
