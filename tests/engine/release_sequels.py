@@ -22,7 +22,10 @@ from tests.support.waiting import until
 _WORKFLOWS = """
 import sys
 from pathlib import Path
-from pic.cli import single_workflows
+try:
+    from pic.cli.project_files import single_workflows
+except ImportError:  # up to 0.3.0
+    from pic.cli import single_workflows
 from pic.core import origin
 from pic.settings.parse import parse
 
