@@ -17,6 +17,7 @@ _S3_ENDPOINTS = ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
 def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str, Server]:
     """Return which host names lead to the Kubernetes API server and to Pulumi's state backend.
 
+    The guard holds a new host with such a name, which would receive pic's own credentials.
     Each key is the hash of a name, because everyone who sees a review may read a snapshot. Without
     an environment, the backend is left out.
     """

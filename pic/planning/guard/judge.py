@@ -303,6 +303,7 @@ def _with_given_up_note(change: GuardedChange, builder: PlanBuilder) -> GuardedC
 def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
     """Return a resource whose `unmanaged` has the protection that others have set in Pangolin.
 
+    pic leaves such protection in place, so reports and the register count it as the host's.
     The resource is unchanged if there is no such protection, or if pic creates or replaces the live
     resource. `OPEN` is the policy without any protection.
     """

@@ -145,7 +145,8 @@ class Merger:
         """Return the protection that the claims ask for, and why pic cannot set some of it.
 
         The result is None for a host that is not live. A held host is planned in its live form, so
-        its resource does not show what is asked for. `flaws` are the problems with its logins.
+        its resource does not show what is asked for. `pic status` and the watcher's alarms compare
+        this with what is in force. `flaws` are the problems with its logins.
         """
         if claimed.live is None:
             return None
@@ -159,7 +160,8 @@ class Merger:
                 obstacles.append(Stop(Reason.PROTECTION_UNSUPPORTED, message))
         # Whitelists without an address in common fall back on the login for administrators.
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
-        # An annotation that seems to be gone may be the one that cannot be read.
+        # A part that no annotation sets any more is asked to be empty. After an error pic cannot
+        # tell that, because the annotation may still be there and only be unreadable.
         if not any(claim.error for claim in claimed.claims):
             access = access.clearing(self._previous_access(claimed, access))
         policy = declared(access, sso=sso, blocked=any(map(_ASKS_FOR_BLOCK, options)))

@@ -585,6 +585,6 @@ def _subdomain(value: str) -> str:
 
 def _scheme(value: str) -> str:
     """Return "http" or "https"; "" for any other value."""
-    # The CRD also allows tcp and udp, but pic declares HTTP resources only. It does not allow h2c.
+    # The CRD has no h2c. It has tcp and udp, but pic declares only HTTP resources.
     word = value.lower()
     return word if word in ("http", "https") else ""

@@ -29,7 +29,7 @@ def full_name(reference: Reference) -> str:
 
 
 def normalised(name: str) -> str:
-    """Return a full name as Traefik has it, with dashes in place of dots.
+    """Return a full name as Traefik has it, with dashes in place of punctuation.
 
     `apps-my.auth@kubernetescrd` becomes `apps-my-auth@kubernetescrd`. A name of another provider
     stays as it is.
