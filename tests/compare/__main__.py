@@ -59,7 +59,7 @@ def main(options):
     jobs = {name: make() for name, make in chosen}
     file_names = {name: recording.file_name(job) for name, job in jobs.items()}
     cached = sum((base / it).exists() for it in file_names.values())
-    _say(f"compare: {len(jobs)} inputs, of which {base} has {cached}")
+    _say(f"compare: {len(jobs)} inputs. The base has already run {cached} of them, in {base}")
     if options.fill:
         recording.record(jobs.values(), [(base / "tree", base)], options.workers)
         return 0
