@@ -290,7 +290,7 @@ def _close_the_next(server: socket.socket) -> None:
 
 def _answer_in_clear(server: socket.socket) -> None:
     connection, _ = server.accept()
-    with connection, contextlib.suppress(ConnectionError):  # the client closes first
+    with connection, contextlib.suppress(OSError):  # the client closes first
         connection.sendall(answer(400))
         connection.shutdown(socket.SHUT_WR)
         while connection.recv(4096):
