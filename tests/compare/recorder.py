@@ -163,9 +163,19 @@ def record_history(job, folder, transcript):
         world = World(site)
         for step in replaying.from_text(job["steps"]):
             if isinstance(step, list):
-                world.ask("prod", *step)
+                _view(world, step)
             else:
                 world.do(step)
+
+
+def _view(world, words):
+    """Run a command that only reads. Its transcript shows how far it got."""
+    try:
+        world.ask("prod", *words)
+    except AssertionError as error:
+        # The simulated engine cannot preview single resources. The history can go on without that.
+        if "targeted pass" not in str(error):
+            raise
 
 
 RECORDERS = {
