@@ -40,7 +40,7 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@dev/install.sh $(VENV) --no-build-isolation --editable .
 	@touch $@
 
-test: setup ## Runs the quick tests that need only Python, in about three minutes
+test: setup ## Runs the quick tests that need only Python, in under three minutes
 	@$(PYTHON_TESTS) -m "not (slow or $(HEAVY))" $(ARGS)
 	@echo "make test-python adds the slow tests, such as the histories."
 	@echo "make test-all adds those, the tests on the real engine, the real API server and a browser, and the tutorial."

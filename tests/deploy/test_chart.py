@@ -42,6 +42,7 @@ def test_the_generated_files_are_current_and_none_is_a_link():
     assert [path for path in CHART.rglob("*") if path.is_symlink()] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("program", [programs.helm, programs.helm3], ids=lambda it: it.name)
 def test_a_copy_is_a_conditional_dependency_under_an_alias(program, tmp_path):
     shutil.copytree(CHART, tmp_path / "charts/pic", symlinks=True)
@@ -58,6 +59,7 @@ def test_a_copy_is_a_conditional_dependency_under_an_alias(program, tmp_path):
     assert rendered(enabled=False) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("values", "message"),
     [

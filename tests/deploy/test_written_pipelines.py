@@ -200,6 +200,7 @@ def test_a_file_in_the_way_is_named(tmp_path: Path) -> None:
         write(tmp_path, "github", "prod")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("installed", [WHEEL], indirect=True)
 @pytest.mark.parametrize(
     ("base", "verb", "fork", "expected"),

@@ -25,6 +25,7 @@ def test_each_visitor_sees_what_the_real_pangolin_showed(line: Row) -> None:
     assert simulate(line["case"], V1_22) == line
 
 
+@pytest.mark.slow
 def test_the_newest_profile_decides_in_the_same_way() -> None:
     assert [simulate(line["case"], V1_27) for line in LINES] == LINES
 

@@ -89,6 +89,7 @@ def test_an_image_has_a_registry_and_no_tag(root: Path, image: str) -> None:
         release.prepare(root, {**TAG, "IMAGE": image})
 
 
+@pytest.mark.slow
 def test_the_packaged_chart_runs_the_published_image(root: Path) -> None:
     path = f"{required(programs.helm).parent}{os.pathsep}{os.environ['PATH']}"
     shutil.copytree(ROOT / "deploy/chart", root / "deploy/chart", dirs_exist_ok=True)

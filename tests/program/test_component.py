@@ -325,6 +325,7 @@ def in_group():
     return {"parent": pulumi.ComponentResource("acme:index:Group", "group")}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "options"), [("public", in_group), ("renamed", dict)])
 def test_a_component_under_another_urn_needs_the_alias(deployed, name, options):
     before = deployed.pulumi("preview", one_host)
@@ -520,6 +521,7 @@ def test_a_deleted_object_and_register_are_replaced_once(deployed, api):
     assert (same, next_run) == (["public/cluster"], repaired)
 
 
+@pytest.mark.slow
 def test_an_edited_object_is_updated_once(deployed, api):
     live = json.loads(json.dumps(api.answers[OBJECTS][0].body["items"][0]))
     live["spec"]["targets"][0]["port"] = 81

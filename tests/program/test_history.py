@@ -54,6 +54,7 @@ def test_an_update_prunes_only_its_own_stack(
     assert kept(backend, "pic/lab") == kept(backend, "shop/prod") == ALL
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "case",
     [

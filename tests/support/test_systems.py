@@ -18,6 +18,7 @@ open("/proc/self/stat")
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("flags", [[], ["-I", "-S"]])
 def test_a_child_of_a_python_on_macos_has_nothing_of_linux(
     macos: System, tmp_path: Path, flags: list[str]
@@ -31,6 +32,7 @@ def test_a_child_of_a_python_on_macos_has_nothing_of_linux(
     assert done.stderr.endswith("No such file or directory: '/proc/self/stat'\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "code", ["import fcntl", "import pwd", "from os import getuid", "from signal import SIGHUP"]
 )

@@ -324,6 +324,7 @@ def test_a_cancel_ends_every_child_and_its_descendants(
     assert all(map(is_gone, pids))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 def test_a_signal_ends_the_host_quietly_with_its_children(
     script: Path, waiting_provider: proto.RunPluginRequest, number: signal.Signals
@@ -368,6 +369,7 @@ def test_a_provider_does_not_outlive_a_host_that_is_killed(
             call.cancel()
 
 
+@pytest.mark.slow
 def test_a_host_ends_at_once_if_its_engine_has_already_ended(script: Path) -> None:
     program = script.read_text().split(" -P ")[1].split(" --parent")[0]
 

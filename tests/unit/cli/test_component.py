@@ -180,6 +180,7 @@ def test_another_cluster_is_refused(pic, checkout, words):
     assert complains(pic(*words), 3, "pic.Exposure public", "dev", "elsewhere")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("words", [("diff",), ("explain", HOST), ("plan",)])
 def test_a_snapshot_serves_only_for_its_cluster(pic, checkout, words):
     assert pic("snapshot", "--out=dev.json")[0] == 0

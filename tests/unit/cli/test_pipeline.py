@@ -139,6 +139,7 @@ def test_only_a_preview_that_nothing_leads_to_a_cluster_plans_from_the_files(
         assert "`new.example.com`" in summary
 
 
+@pytest.mark.slow
 @on_both
 @pytest.mark.usefixtures("weakened")
 def test_a_held_change_goes_through_after_label_and_merge(

@@ -61,6 +61,7 @@ def rows(text: str) -> int:
     return sum(max(1, -(-len(line) // COLUMNS)) for line in text.splitlines())
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("root")
 def test_one_change_among_500_hosts_with_200_standing_notices_fits_a_screen(
     api: Api, capsys: Capture, monkeypatch: pytest.MonkeyPatch

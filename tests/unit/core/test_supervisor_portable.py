@@ -46,6 +46,7 @@ def running(
                 end(plugin)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("last", "code"), [("exit 3", 3), ("kill -9 $$", 137)])
 def test_what_a_program_leaves_behind_is_asked_to_end(
     macos: System, tmp_path: Path, last: str, code: int
@@ -58,6 +59,7 @@ def test_what_a_program_leaves_behind_is_asked_to_end(
     assert (tmp_path / "asked").exists()
 
 
+@pytest.mark.slow
 def test_a_process_that_ignores_sigterm_is_killed(macos: System, tmp_path: Path) -> None:
     program = f"sh -c '{macos.python} plugin.py & {STARTED}'"
     script = f"exec {supervised(macos, '$PPID')} {program}"

@@ -44,6 +44,7 @@ def fixed_advice(node, *, at_import=True):
         yield from fixed_advice(child, at_import=at_import)
 
 
+@pytest.mark.slow
 def test_no_shared_message_is_fixed_to_one_way_to_run():
     found = [
         f"{path.relative_to(ROOT)}:{line}"

@@ -51,6 +51,7 @@ def test_hostile_text_would_take_effect_and_does_not(text: str) -> None:
     assert effects(passed(text)) == []
 
 
+@pytest.mark.slow
 @given(st.lists(st.sampled_from([*HOSTILE, *PARTS * 3, *BLOCKS * 3])).map("".join))
 def test_no_mixture_takes_effect(text: str) -> None:
     result = passed(text)
@@ -75,6 +76,7 @@ def test_hostile_text_around_and_within_the_table_does_nothing(text: str) -> Non
     assert effects(of_author(offer.comment("prod", "abc", MARKER + report))) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shift", range(0, 40, 8))
 def test_trimming_opens_no_code(shift: int) -> None:
     report = "x" * shift + "\n\n`@all @all @all @all @all @all @all`" * 2_000

@@ -69,6 +69,7 @@ def tokens(before, after):
     return [it.token for it in widenings(before, after)]
 
 
+@pytest.mark.slow
 @every_universe
 def test_whoever_gets_in_anew_has_a_widening(universe):
     silent = [
@@ -116,6 +117,7 @@ def _by_link(visitors):
     return {it for it in visitors if "link" in CREDENTIALS[it[0]]}
 
 
+@pytest.mark.slow
 def test_a_block_and_a_first_login_arrive_whatever_else_waits():
     for before, wanted in pairs("mixed"):
         kept = restrict(before, wanted)

@@ -82,6 +82,7 @@ def rules_shuffled(data: st.DataObject, ingress: Raw) -> Raw:
     return {**ingress, "spec": {**spec, "rules": rules}}
 
 
+@pytest.mark.slow
 @FEW
 @given(st.data(), worlds(leave_out=RENAMING), all_settings, all_schemas)
 def test_the_order_of_objects_and_hosts_does_not_change_the_plan(
@@ -101,6 +102,7 @@ def test_planning_twice_gives_the_same_bytes(
     assert as_text(planned(world, settings, schema)) == as_text(planned(world, settings, schema))
 
 
+@pytest.mark.slow
 @FEW
 @given(worlds(), all_settings, all_schemas)
 def test_public_hosts_and_object_names_are_unique(
@@ -116,6 +118,7 @@ def test_public_hosts_and_object_names_are_unique(
 OTHERS = ("bad.example.net", "worse.example.net", *BAD_HOSTS)
 
 
+@pytest.mark.slow
 @FEW
 @given(
     worlds(),
@@ -135,6 +138,7 @@ def test_a_bad_ingress_does_not_affect_other_hosts(
     assert good == planned(world, settings).resources
 
 
+@pytest.mark.slow
 @FEW
 @given(worlds(), all_settings, all_schemas)
 def test_every_planned_resource_is_valid(world: World, settings: Settings, schema: Schema) -> None:

@@ -46,6 +46,7 @@ PLAIN = outline("x")
 ODD = st.characters(codec="utf-8", exclude_categories=["Cs"])
 
 
+@pytest.mark.slow
 @given(st.text(ODD, min_size=1, max_size=1000) | st.sampled_from(HOSTILE))
 def test_hostile_text_stays_text(text: str) -> None:
     hostile = outline(text)

@@ -50,6 +50,7 @@ def outcome(raw: RawSnapshot, settings: Settings, stack: str = STACK) -> tuple[P
     return planned, text_report.render_changes(difference), difference.digest
 
 
+@pytest.mark.slow
 @FEW
 @given(damaged_worlds() | worlds(), all_settings, all_schemas)
 def test_a_snapshot_file_plans_like_the_cluster(
@@ -109,6 +110,7 @@ def salted(value: object, at: str = "") -> object:
     return {**inner, **dict.fromkeys(("data", "tls", "token", APPLIED, UNKNOWN), SECRET)}
 
 
+@pytest.mark.slow
 @FEW
 @given(worlds())
 def test_a_file_contains_nothing_that_planning_does_not_read(world: World) -> None:

@@ -172,6 +172,7 @@ def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) ->
     return situations
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "case",
     [

@@ -155,6 +155,7 @@ def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: P
     assert capsys.readouterr().out == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("verb", ["up", "drift"])
 @pytest.mark.parametrize("path", ["/home/roles", "/resource/1$"], ids=["roles", "one resource"])
 def test_a_run_that_has_not_read_a_part_of_pangolin_is_no_success(

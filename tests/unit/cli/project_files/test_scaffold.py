@@ -66,6 +66,7 @@ def test_a_wheel_goes_into_the_project(tmp_path: Path, monkeypatch: pytest.Monke
     assert list(scaffold.write(tmp_path)) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [
@@ -107,6 +108,7 @@ def runs_pic(root: Path) -> bool:
     return not any(subprocess.call([folder / name, *words]) for name, *words in commands)
 
 
+@pytest.mark.slow
 def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) -> None:
     list(scaffold.write(tmp_path))
 

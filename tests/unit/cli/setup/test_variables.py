@@ -65,6 +65,7 @@ def test_a_stack_file_or_a_pangolin_keeps_the_variables_from_being_the_stack(tmp
     assert not variables.are_the_stack(tmp_path, THREE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "value"),
     [

@@ -77,6 +77,7 @@ def test_only_a_quick_page_does_not_ask_about_each_host(publisher, pic) -> None:
     assert says(sorted({it for it in quick if it not in whole and not re.search(r"\d:\d\d", it)}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "words", ["tcp:15432", "TCP:15432", "Service/prod/web", "service prod/web"]
 )

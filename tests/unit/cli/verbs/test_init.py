@@ -323,6 +323,7 @@ def test_without_an_operator_a_user_is_asked_for_pangolin(
     assert (code, settings["targets"], asked) == (0, ["pangolin-api"], ["home", "lab", "pic"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("tunnels", "flags", "expected"),
     [

@@ -66,6 +66,7 @@ def test_a_key_that_cannot_audit_is_accepted_with_a_warning(init, pangolin):
     assert says(lines_with(out, "lacks"), "List Access Tokens")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wrong", [{"key": "wrong.key"}, {"org": "other"}, {"org": ""}])
 def test_a_wrong_key_or_organisation_is_no_success(init: Init, wrong: dict[str, str]) -> None:
     code, out = init(**wrong)
@@ -75,6 +76,7 @@ def test_a_wrong_key_or_organisation_is_no_success(init: Init, wrong: dict[str, 
     assert init()[0] == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("flags", [(), ("--site", "Hom")], ids=["none", "misspelt"])
 def test_the_sites_are_listed_unless_one_is_named(
     init: Init, pangolin: Pangolin, flags: tuple[str, ...]

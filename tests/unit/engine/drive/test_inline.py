@@ -47,6 +47,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_up_starts_without_what_only_some_runs_need() -> None:
     code = (
         "import sys, pic.cli.main, pic.engine.drive.driver;"
@@ -73,6 +74,7 @@ def test_the_command_line_starts_without_any_client() -> None:
     assert process.stdout == "set()\n"
 
 
+@pytest.mark.slow
 def test_the_watcher_loads_neither_reports_nor_readers_of_files() -> None:
     code = (
         "import sys, pic.cli.verbs.watch, pic.watch.watcher;"

@@ -35,6 +35,7 @@ def down_until_the_engine_runs(lab, url):
         yield
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("loses_state", [False, True])
 def test_pihole_gets_no_write_and_pangolin_its_changes(lab, loses_state):
     lines, held = lab.lines, lab.up(**ELSEWHERE)

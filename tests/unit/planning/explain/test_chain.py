@@ -146,6 +146,7 @@ def test_the_cause_comes_first(stack, damage, cause, fact):
     assert has_cause(stack, cause, fact)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["deleted", "other path", "no login"])
 def test_the_command_of_the_remedy_repairs_the_host(stack, name):
     deploy(stack)
@@ -205,6 +206,7 @@ def test_a_request_is_followed_through_a_controller(stack, damage, cause, fact):
     assert has_cause(stack, cause, fact)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lead", ["gateway", "routes"])
 def test_a_gateway_that_no_longer_accepts_the_route(stack, lead):
     def route(accepted):
@@ -450,6 +452,7 @@ def test_a_missing_middleware_has_one_remedy_and_an_unread_one_is_not_missing(st
     assert "broken" not in states(stack, "proxy")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "word"),
     [

@@ -34,6 +34,7 @@ def go_and_return(publisher, returning):
     return publisher.deploy()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", LOCKS)
 def test_it_stays_unpublished_until_that_is_acknowledged(publisher, kind):
     lock(publisher, kind)

@@ -152,6 +152,7 @@ def test_a_method_that_joins_or_replaces_a_login_waits(world, first, second, sta
     assert world.methods() == ({first, second} if stays else {second})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["password", "whitelist"])
 def test_roles_beside_another_method_wait(world, first):
     world.ask(METHODS[first])
@@ -171,6 +172,7 @@ def test_a_public_host_gets_any_methods_at_once_and_loses_all_but_the_last(world
     assert world.methods() == {"password"}
 
 
+@pytest.mark.slow
 def test_the_last_method_stays_with_its_stamp_until_its_end_is_acknowledged(world):
     before = stamp(world.ask(LOCK))
     world.rotate("2")
@@ -220,6 +222,7 @@ def test_a_missing_secret_changes_nothing_and_says_what_that_means(world, before
     assert OTHER in situation.plan.register.hosts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("broken", [{"tunnel_name": "none"}, {"sticky_session": "maybe"}])
 def test_a_held_public_host_gets_its_lock_at_once(world, broken):
     world.ask({})
@@ -229,6 +232,7 @@ def test_a_held_public_host_gets_its_lock_at_once(world, broken):
     assert world.methods() == {"password"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("asked", [{"pasword_secret_ref": "door"}, {"visibility": "privat"}])
 def test_a_public_host_whose_protection_cannot_be_read_is_not_said_to_be_open(world, asked):
     world.ask({})
@@ -253,6 +257,7 @@ def test_an_ingress_with_another_login_never_widens_a_host(world, other):
     assert says(said(situation, Reason.ANNOTATION_CONFLICT))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("other", "methods"),
     [({}, {"password", "sso"}), (LOCK, {"password"}), (METHODS["sso"], {"sso"})],
@@ -263,6 +268,7 @@ def test_a_host_has_the_methods_that_each_of_its_logins_has(world, other, method
     assert world.methods() == methods
 
 
+@pytest.mark.slow
 def test_a_lock_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     world.ask({})
     ours = HandMade(world.publisher.client.reader, world.publisher.id_of(), "")
@@ -273,6 +279,7 @@ def test_a_lock_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     assert (held(world.ask(LOCK)), world.methods()) == (["password added"], {"pincode"})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "waits"), [({}, "public"), (LOCK, "password added"), (METHODS["sso"], None)]
 )
@@ -305,6 +312,7 @@ def test_a_private_host_becomes_public_by_one_acknowledgement(world, asked, leve
     assert world.methods() == methods
 
 
+@pytest.mark.slow
 def test_neither_a_lost_resource_nor_time_makes_a_private_host_public(world):
     world.ask(PRIVATE)
     world.delete(world.row().id)
@@ -323,6 +331,7 @@ def test_a_private_host_whose_ingress_comes_back_as_a_public_one_waits(world):
     assert (len(held(world.ask({}))), world.methods()) == (1, None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "before", [{}, {"sso_roles": "Devs", **LOCK}, {"rules": "- deny ip 192.0.2.1"}]
 )
@@ -332,6 +341,7 @@ def test_a_host_becomes_private_at_once(world, before):
     assert (held(world.ask(PRIVATE)), world.methods()) == ([], {"private"})
 
 
+@pytest.mark.slow
 def test_a_host_that_would_be_private_for_others_stays_as_it_is(world):
     world.ask(LOCK)
 
@@ -363,6 +373,7 @@ def test_a_held_private_host_stays_private(world, asked):
     assert (bool(world.ask(asked).changes), world.methods()) == (False, {"private"})
 
 
+@pytest.mark.slow
 def test_the_move_of_a_private_host_names_its_visibility_and_needs_one_acknowledgement(world):
     world.ask(PRIVATE)
 
@@ -406,6 +417,7 @@ def with_ports(world, listed, namespace="prod", **settings):
     return world.deploy(**settings)
 
 
+@pytest.mark.slow
 def test_ports_count_against_the_limit_of_removals(world):
     with_ports(world, ",".join(f"{5000 + it}:80" for it in range(7)))
 
@@ -445,6 +457,7 @@ def test_a_public_host_that_gets_sso_beside_a_missing_secret_is_told_so(world):
     assert says(said(situation, Reason.SECRET_UNUSABLE), HOST, "sso")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after", "outcome"),
     [

@@ -131,6 +131,7 @@ def test_a_resource_that_routes_the_api_is_not_taken_over(publisher, url):
     assert not said(situation.plan, Reason.API_HOST_PUBLISHED)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asking", "settings"),
     [

@@ -65,6 +65,7 @@ def test_any_text_is_one_cell_of_code(text: str) -> None:
     assert [token.content for token in cells[1] or []] == ["end"]
 
 
+@pytest.mark.slow
 @given(st.lists(hostile, max_size=3), hostile)
 def test_notices_and_refusals_cannot_change_the_outline(messages: list[str], reason: str) -> None:
     tame = [f"message {number}" for number, _ in enumerate(dict.fromkeys(messages))]

@@ -35,6 +35,7 @@ def annotated(body, annotations):
     return {**body, "metadata": {"name": "shop", "namespace": "apps", "annotations": annotations}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "annotations", "setting"),
     [

@@ -41,6 +41,7 @@ def test_an_organisation_without_a_status_hides_no_opening(repo):
     assert reasons(repo) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "lack", "remedy"),
     [

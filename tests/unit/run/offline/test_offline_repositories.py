@@ -13,6 +13,7 @@ OF_ARGO = {"app.yaml": ARGO + "{source: {path: deploy/shop}, destination: {names
 OVERLAYS = {f"{it}/kustomization.yaml": f"namespace: {it}\nresources: [../shop]" for it in "ab"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "namespace"),
     [

@@ -85,6 +85,7 @@ def test_the_advised_fetch_works_in_a_clone_of_one_branch(repo, monkeypatch, dep
     assert repo.changes(base=other or base) == {"created": ["shop"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("base", "manifests", "cause"),
     [

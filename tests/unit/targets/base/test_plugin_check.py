@@ -19,6 +19,7 @@ def checkout(tmp_path: Path) -> FakeCheckout:
     return FakeCheckout(tmp_path)
 
 
+@pytest.mark.slow
 def test_the_provider_starts_on_this_python(checkout: FakeCheckout) -> None:
     context = checkout.context(root=ROOT, seconds=60.0)
 

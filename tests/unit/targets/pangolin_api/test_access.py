@@ -114,6 +114,7 @@ def test_the_access_of_a_new_host_is_as_asked_on_each_version(
     test_each_annotation_is_on_the_server_as_asked(name, publisher)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted(ON_THE_SERVER))
 def test_each_annotation_is_on_the_server_as_asked(name: str, publisher: Publisher) -> None:
     value, expected = ON_THE_SERVER[name]

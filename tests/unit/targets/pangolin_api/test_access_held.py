@@ -36,6 +36,7 @@ def on_the_server(publisher: Publisher) -> dict[str, Any]:
     return {"row": dict(row), "roles": members, "rules": rules}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "options",
     [

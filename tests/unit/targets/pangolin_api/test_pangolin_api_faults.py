@@ -57,6 +57,7 @@ def test_sites_and_domains_of_another_organisation_do_not_count(publisher: Publi
     assert publisher.server.writes == []
 
 
+@pytest.mark.slow
 def test_nothing_of_430_resources_is_overlooked(publisher: Publisher) -> None:
     """The server returns 20 rows unless it is asked for more."""
     # A real one takes minutes for all of them, so it gets the last 25.

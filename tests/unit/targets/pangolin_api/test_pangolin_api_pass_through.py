@@ -75,6 +75,7 @@ def stack(tmp_path: Path) -> Iterator[Stack]:
         yield Stack(publisher)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", OPTIONS, ids=lambda option: option.annotation)
 def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, option: Option) -> None:
     value, empty = option.type.python(option.type.example), option.type.python()

@@ -184,6 +184,7 @@ def test_the_login_of_a_shared_policy_is_not_held_and_outlasts_it(publisher: Pub
     assert publisher.server.reach(HOST) == "login"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [{}, {"sso": "true"}], ids=["public", "login"])
 def test_a_renamed_login_changes_no_host_and_is_not_called_public(
     publisher: Publisher, options: dict[str, str]
@@ -314,6 +315,7 @@ def test_a_status_shows_a_password_and_tls_from_the_dashboard(publisher: Publish
     assert (status(publisher).url, status(publisher).readiness) == (f"http://{HOST}", "error")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "field"),
     [

@@ -105,6 +105,7 @@ def test_another_visibility_is_a_planned_replacement_without_an_import(publisher
     assert repair.unplanned_removals(situation.snapshot, situation.plan, replaced) == ()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("asked", [[ingress("web", HOST, **PRIVATE)], [ingress("web", HOST)], []])
 def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(publisher, asked):
     state = deploy(publisher, ingress("web", HOST, **PRIVATE), ingress("shop", OTHER))

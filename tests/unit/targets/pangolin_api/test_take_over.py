@@ -60,6 +60,7 @@ def test_what_the_key_may_not_read_is_not_said_to_be_absent(publisher):
     assert says(message, "rules")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("switches", "reach"),
     [({"sso": True}, "login"), ({"blockAccess": True}, "blocked"), ({"enabled": False}, "blocked")],

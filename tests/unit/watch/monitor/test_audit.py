@@ -85,6 +85,7 @@ def test_hosts_with_a_login_come_first_and_the_others_follow_within_the_budget(s
     assert len(watcher.read_whole()) == 24
 
 
+@pytest.mark.slow
 def test_the_first_status_waits_for_the_first_audit(stack):
     first, *_ = watching(stack, *many(10)).publications.handed
 
@@ -113,6 +114,7 @@ def test_a_new_host_is_read_without_waiting_for_a_resync(stack):
     assert watcher.read_whole() == {"h0.example.com", "h1.example.com"}
 
 
+@pytest.mark.slow
 def test_a_rule_that_skips_a_login_is_an_alarm_until_it_is_gone(stack):
     watcher = watching(stack, ingress("web", HOST, sso="true"))
     skip_login(stack)
@@ -141,6 +143,7 @@ def test_many_hosts_with_a_fault_do_not_keep_the_others_from_their_turn(stack):
     assert watcher.alarms == 14
 
 
+@pytest.mark.slow
 def test_paths_and_roles_of_a_restored_backup_are_repaired(stack):
     shop = "shop.example.com"
     web = ingress("web", HOST)
@@ -195,6 +198,7 @@ def test_an_alarm_outlasts_a_key_that_is_revoked_during_a_turn(stack):
     assert (watcher.alarms, watcher.audit.is_busy, watcher.read_whole()) == (1, False, {HOST})
 
 
+@pytest.mark.slow
 def test_the_status_has_what_the_audit_has_found_and_asks_pangolin_nothing(
     stack, monkeypatch, capsys
 ):
@@ -246,6 +250,7 @@ def test_each_version_of_pangolin_is_repaired_and_then_left_alone(tmp_path, vers
         assert sorted(requests) == sorted(set(requests))
 
 
+@pytest.mark.slow
 def test_rules_are_read_once_although_the_key_may_not_list_targets(stack):
     watcher = watching(stack, *many(5))
     stack.server.forbid("listTargets")
@@ -295,6 +300,7 @@ def test_a_doubt_outlasts_a_run_that_has_failed(stack):
     assert watcher.audit.doubted == {stack.id_of()}
 
 
+@pytest.mark.slow
 def test_a_resync_sends_no_request_twice_while_the_guard_refuses_the_run(stack):
     watcher = watching(stack, *many(5))
     stack.ingresses()
@@ -345,6 +351,7 @@ def test_runs_that_keep_failing_neither_slow_nor_mute_the_audit(stack, monkeypat
     assert (watcher.alarms, len(starts)) == (1, 1)
 
 
+@pytest.mark.slow
 def test_only_the_first_status_waits_for_a_turn(stack):
     watcher = watching(stack, *many(10))
     watcher.publications.handed.clear()
@@ -356,6 +363,7 @@ def test_only_the_first_status_waits_for_a_turn(stack):
     assert (watcher.audit.is_busy, len(watcher.publications.handed)) == (True, 1)
 
 
+@pytest.mark.slow
 def test_each_rule_that_skips_a_held_login_is_logged(stack):
     watcher = watching(stack, ingress("web", HOST, sso="true"))
     stack.ingresses(ingress("web", HOST))

@@ -72,6 +72,7 @@ def through(tunnel, host=HOST):
     return source
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("tunnel", "deleted", "expected"),
     [

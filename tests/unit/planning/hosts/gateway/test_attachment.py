@@ -169,6 +169,7 @@ LISTENERS = st.tuples(
 )
 
 
+@pytest.mark.slow
 @MANY
 @given(
     st.dictionaries(SECTIONS, LISTENERS, min_size=1),

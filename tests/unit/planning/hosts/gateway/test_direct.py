@@ -154,6 +154,7 @@ def test_a_crd_with_one_target_takes_only_a_route_of_the_whole_host() -> None:
     assert (world.see(gateway(), route()), world.see(gateway(), route(rule("/a")))) == (EXPOSED, {})
 
 
+@pytest.mark.slow
 def test_the_largest_route_loses_no_match() -> None:
     rules = [
         rule(matches=[{"path": {"value": f"/{at}/{it}"}} for it in range(64)]) for at in range(16)

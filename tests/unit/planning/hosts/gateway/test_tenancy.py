@@ -56,6 +56,7 @@ def offered(stack):
     return re.search("[0-9a-f]{16}", stack.notices()["HostConflict"])[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("joins_first", [False, True])
 def test_a_host_stays_reserved_for_the_namespace_of_its_routes(stack, joins_first):
     route(stack, "blue/a2")
@@ -92,6 +93,7 @@ def test_the_settings_allow_a_move_as_for_any_host(stack):
     assert live(stack).door.sso
 
 
+@pytest.mark.slow
 def test_a_removal_is_judged_by_the_namespace_of_the_routes(stack):
     stack.settings |= {"maxRemovals": 0, "maxRemovalRatio": 0}
     route(stack, "blue/b")
@@ -103,6 +105,7 @@ def test_a_removal_is_judged_by_the_namespace_of_the_routes(stack):
     assert "removed" in stack.held(ephemeral=["gates"])
 
 
+@pytest.mark.slow
 def test_a_guest_becomes_an_owner_by_a_digest(stack):
     route(stack, "blue/a2")
     digest = offered(stack)
@@ -130,6 +133,7 @@ def test_a_guest_does_not_choose_the_tunnel_although_its_route_is_older(stack):
     assert (stack.up(), live(stack)) == (0, before)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shares", [False, True])
 def test_an_owner_whose_route_is_detached_keeps_the_host(stack, shares):
     route(stack, "blue/a2")
@@ -160,6 +164,7 @@ def test_an_ingress_beside_the_gateway_needs_a_digest_to_take_the_host(stack):
     assert (stack.up(acknowledge=offered(stack)), live(stack).door.blocked) == (0, True)
 
 
+@pytest.mark.slow
 def test_an_owner_who_leaves_the_gateway_keeps_the_host_and_can_close_it(stack):
     route(stack, "blue/a2")
     red_leaves(stack)
@@ -230,6 +235,7 @@ def test_a_guest_cannot_close_a_host_that_waits_for_its_removal(stack):
     assert (stack.up(maxRemovals=0, maxRemovalRatio=0), live(stack).door.blocked) == (8, False)
 
 
+@pytest.mark.slow
 @only_api
 @pytest.mark.parametrize(("had", "password"), [({}, ""), (DOOR, "red-first")])
 def test_the_secret_of_a_guest_is_held_while_the_owner_can_close(stack, had, password):

@@ -30,6 +30,7 @@ def test_a_new_host_with_a_list_is_not_exposed(stack, theirs):
     assert (stack.up(), stack.route()) == (0, None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ours", "is_exposed"),
     [

@@ -268,6 +268,7 @@ def test_a_service_with_2000_refused_ports_costs_little_memory(
     assert 100 * for_each < 10_000_000
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("written", "ports"),
     [

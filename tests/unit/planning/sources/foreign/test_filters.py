@@ -186,6 +186,7 @@ def answers(annotations, proxies):
     )
 
 
+@pytest.mark.slow
 def test_what_a_snapshot_keeps_gives_the_same_answers():
     chance = random.Random(1)  # noqa: S311 - test data
     values = [it for _, case, _ in CASES for it in (*case.values(), *kept(case).values())]

@@ -417,6 +417,7 @@ def test_the_healthy_status_stays_until_it_is_removed() -> None:
         assert statuses == [401, 401, None]
 
 
+@pytest.mark.slow
 @on_each_profile
 def test_headers_are_removed_and_those_of_responses_need_a_pangolin_that_has_them(
     version: Version,

@@ -215,6 +215,7 @@ def test_a_whole_host_has_the_values_of_the_single_reads(version, forbidden):
             assert len(audited(server, client, asked)) <= 2 * policies.MOST_REQUESTS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fields", "forbidden", "each", "once"),
     [

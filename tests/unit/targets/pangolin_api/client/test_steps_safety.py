@@ -55,6 +55,7 @@ def test_no_change_of_block_and_state_lets_anyone_else_pass() -> None:
         check(table, before, after)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sent", range(1, 6))
 def test_no_one_else_passes_if_pic_is_killed_and_begins_again(sent: int) -> None:
     table = bench()
