@@ -1,0 +1,133 @@
+"""Compares which paths of a host lead to which backends, before and after a change. No I/O.
+
+`gained` is the only function that says whether visitors reach something new. Like `widenings`, it
+may report too much but never too little.
+"""
+
+from collections.abc import Collection, Iterable
+
+from pic.core.frozen import frozen
+from pic.model.ingress import Service
+from pic.model.proxies import MatchKind, PathMatch
+
+# Continues a path in a way that no route spells out.
+_ANY_OTHER = "\0"
+
+
+@frozen
+class PathRoute:
+    """Sends the requests for some paths to a backend.
+
+    Attributes:
+        backend: Equal texts are one backend. To compare only paths, give all routes the same.
+        priority: The highest wins. Among routes with 0, an exact match wins, and then the longest.
+    """
+
+    match: PathMatch
+    backend: str = ""
+    priority: int = 0
+
+
+def gained(before: Collection[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+    """Return the routes of `after` by which a request may reach a backend that it did not reach.
+
+    Such a request had no answer `before`, or went to another backend. Routes with the same match
+    and priority share its requests.
+    """
+    paths = _sample_paths((*before, *after))
+    return [
+        route
+        for route in dict.fromkeys(after)
+        if any(_may_get(route, it, after) and not _kept(route, it, before, after) for it in paths)
+    ]
+
+
+def _sample_paths(routes: Iterable[PathRoute]) -> set[str]:
+    """Return some paths so that the routes treat every other path like one of them."""
+    paths = {"/"}
+    for route in routes:
+        stem = route.match.path.rstrip("/")
+        paths.update((route.match.path, stem, f"{stem}/"))
+    return {it + rest for it in paths if it.startswith("/") for rest in ("", _ANY_OTHER)}
+
+
+def _may_get(route: PathRoute, path: str, routes: Iterable[PathRoute]) -> bool:
+    """Say whether a route may get a request for a path, since no other one surely takes it."""
+    if not _may_match(route.match, path):
+        return False
+    return not any(_surely_matches(it, path, route) and _beats(it, route) for it in routes)
+
+
+def _kept(
+    route: PathRoute, path: str, before: Collection[PathRoute], after: Collection[PathRoute]
+) -> bool:
+    """Say whether each request that a route gets for a path surely had the same backend before."""
+    # An expression that would now take a request from the route does not match that request.
+    ruled_out = [it.match for it in after if _beats(it, route) and not it.match.conditional]
+    rivals = [
+        it
+        for it in before
+        if it.backend != route.backend
+        and it.match not in ruled_out
+        and _may_match(it.match, path)
+        # pic may not know which of two routes wins, but it is the same one if both have stayed.
+        and not (route in before and it in after and not it.match.conditional)
+    ]
+    return any(
+        all(
+            _beats(old, it) or (it.match, it.priority) == (old.match, old.priority) for it in rivals
+        )
+        for old in before
+        if old.backend == route.backend and _surely_matches(old, path, route)
+    )
+
+
+def _may_match(match: PathMatch, path: str) -> bool:
+    """Say whether a match can apply to a request for a path. An expression can apply to any."""
+    if match.kind is MatchKind.EXACT:
+        return path == match.path
+    if match.kind is MatchKind.ELEMENTS:
+        return f"{path}/".startswith(f"{match.path.rstrip('/')}/")
+    return match.kind is MatchKind.EXPRESSION or path.startswith(match.path)
+
+
+def _surely_matches(route: PathRoute, path: str, known: PathRoute) -> bool:
+    """Say whether a route matches every request for a path that the route `known` matches."""
+    if route.match.conditional:
+        return False
+    if route.match.kind is MatchKind.EXPRESSION:
+        return route.match == known.match
+    return _may_match(route.match, path)
+
+
+def _beats(one: PathRoute, other: PathRoute) -> bool:
+    """Say whether a route surely wins a request that both match. A tie has no known winner."""
+    if one.priority or other.priority:
+        return one.priority > other.priority > 0
+    if MatchKind.EXPRESSION in (one.match.kind, other.match.kind):
+        return False
+    return _rank(one.match) > _rank(other.match)
+
+
+def _rank(match: PathMatch) -> tuple[bool, int]:
+    path = match.path.rstrip("/") if match.kind is MatchKind.ELEMENTS else match.path
+    return match.kind is MatchKind.EXACT, len(path)
+
+
+def service_at(address: str, services: Iterable[Service]) -> tuple[str, str] | None:
+    """Return the namespace and name of the Service that an address means; None if there is none.
+
+    A name such as `web.shop.svc.cluster.local` speaks for itself, whatever the cluster's domain is.
+    `web.shop`, `web` and an IP address count only if exactly one of `services` has them. Pass no
+    Services for a site outside the cluster, where these mean another machine.
+    """
+    address = address.lower().removesuffix(".")
+    labels = address.split(".")
+    if labels[2:3] == ["svc"]:
+        return labels[1], labels[0]
+    found = [
+        (it.namespace, it.name)
+        for it in services
+        if address in (it.name, f"{it.name}.{it.namespace}", *it.addresses)
+    ]
+    return found[0] if len(found) == 1 else None
