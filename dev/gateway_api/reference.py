@@ -75,8 +75,8 @@ def rows() -> Iterator[tuple[str, ...]]:
 
 def _outcome(planned: Plan) -> str:
     reasons = ", ".join(sorted({f"`{notice.reason}`" for notice in planned.notices}))
-    if reasons == "`ControllerLogin`":
-        return "yes"
+    if planned.resources and reasons == "`UnknownFilter`":
+        return "yes, with a warning"
     if planned.resources:
         return f"no effect: {reasons}" if reasons else "yes"
     if reasons == "`UnknownFilter`":

@@ -306,6 +306,7 @@ class Middleware:
         chain: The middlewares that it calls, as an annotation would name them.
         ranges: The addresses that its allow list admits; empty if pic cannot tell.
         plugins: The names of its plugins.
+        spec_hash: A hash of what a snapshot keeps of its spec.
     """
 
     namespace: str
@@ -314,6 +315,7 @@ class Middleware:
     chain: tuple[str, ...] = ()
     ranges: tuple[str, ...] = ()
     plugins: tuple[str, ...] = ()
+    spec_hash: str = ""
 
 
 @frozen

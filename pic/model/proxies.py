@@ -49,7 +49,8 @@ class FilterKind(StrEnum):
 
     Attributes:
         HARMLESS: It treats all addresses alike, and asks nobody who they are.
-        LOGIN: It asks for credentials or for a client certificate.
+        LOGIN: The proxy itself asks for credentials, such as a password, a token or a key.
+        EXTERNAL_CHECK: The proxy asks another service, which may trust the address of the tunnel.
         ADDRESS_LIST: It admits visitors by their address, and would see that of the tunnel.
         UNKNOWN: It may do anything, as a plugin may.
         UNLISTED: It is a plain annotation with the proxy's prefix that pic's table lacks.
@@ -57,6 +58,7 @@ class FilterKind(StrEnum):
 
     HARMLESS = "harmless"
     LOGIN = "login"
+    EXTERNAL_CHECK = "external check"
     ADDRESS_LIST = "address list"
     UNKNOWN = "unknown"
     UNLISTED = "unlisted"
@@ -70,6 +72,7 @@ class Filter:
         name: The key of an annotation, the full name of a Middleware, or `Kind namespace/name`.
         detail: Why it has its kind, as it completes "NAME, which …"; empty if the name says it.
         content: A hash or a summary of what it holds, so that an approval ends when that changes.
+        spec_hash: A hash of its whole configuration; empty if `content` covers that.
         ranges: What a list admits, from `coarse_ranges`; empty if pic cannot tell.
         section: The listener or the rule that a policy names; empty for the whole object.
         whole_host: Whether it also applies to the other routes of the host.
@@ -84,6 +87,7 @@ class Filter:
     section: str = ""
     whole_host: bool = False
     is_unread: bool = False
+    spec_hash: str = ""
 
     @classmethod
     def unread(cls, name: str) -> "Filter":

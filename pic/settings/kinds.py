@@ -26,8 +26,16 @@ MIDDLEWARE, INGRESS_ROUTE, TRAEFIK_SERVICE = "Middleware", "IngressRoute", "Trae
 GATEWAY_CLASS, TLS_POLICY, ISTIO_POLICY = "GatewayClass", "BackendTLSPolicy", "AuthorizationPolicy"
 POLICY, CLIENT_POLICY = "SecurityPolicy", "ClientTrafficPolicy"
 EXTENSION_POLICY, PATCH_POLICY = "EnvoyExtensionPolicy", "EnvoyPatchPolicy"
-# The fields of a SecurityPolicy that ask who a visitor is.
-POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "extAuth", "jwt", "oidc")
+# The fields of a SecurityPolicy with which Envoy itself asks for credentials, at any address.
+POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "jwt", "oidc")
+# The types of Middleware that ask for a password, and those that treat all visitors alike.
+MIDDLEWARE_LOGINS = ("basicAuth", "digestAuth")
+HARMLESS_MIDDLEWARES = (
+    *("addPrefix", "replacePath", "replacePathRegex", "stripPrefix", "stripPrefixRegex"),
+    *("redirectRegex", "redirectScheme", "errors", "chain"),
+    *("headers", "contentType", "passTLSClientCert", "encodedCharacters", "grpcWeb"),
+    *("buffering", "circuitBreaker", "compress", "inFlightReq", "rateLimit", "retry"),
+)
 # The register is made of them. pic reads them by a label, so they are no row of the table below.
 CONFIG_MAP = "ConfigMap"
 

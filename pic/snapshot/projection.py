@@ -276,6 +276,7 @@ _FILTER = _map(
     {
         "type": _scalar,
         "extensionRef": _fields("group", "kind", "name"),
+        "externalAuth": hashed,
         "urlRewrite": _NEW_URL,
         "requestRedirect": _NEW_URL,
         "requestHeaderModifier": _MODIFIER,
@@ -335,6 +336,7 @@ _AUTHORIZATION_RULE = _with_others(
 _SECURITY_POLICY = _envoy_policy(
     {
         **dict.fromkeys(kinds.POLICY_LOGINS, bool),
+        "extAuth": hashed,
         "jwt": _jwt,
         "mergeType": _scalar,
         "authorization": _map({"defaultAction": _scalar, "rules": _list(_AUTHORIZATION_RULE)}),
@@ -396,11 +398,14 @@ _BALANCED = _map({"services": _list(_TRAEFIK_BACKEND)})
 _ALLOW_LIST = _map({"sourceRange": _ranges})
 _MIDDLEWARE = _with_others(
     {
+        # Only approvals need a hash, and it would let a reader test guesses at a secret header.
+        **dict.fromkeys((*kinds.HARMLESS_MIDDLEWARES, *kinds.MIDDLEWARE_LOGINS), bool),
         "chain": _map({"middlewares": _NAMES}),
         "ipAllowList": _ALLOW_LIST,
         "ipWhiteList": _ALLOW_LIST,
-        "plugin": _keys(bool),
-    }
+        "plugin": _keys(hashed),
+    },
+    hashed,
 )
 _INGRESS_ROUTE = _map(
     {

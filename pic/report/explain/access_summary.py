@@ -106,6 +106,8 @@ class AccessMethods:
             name = check.filter.name
             if check.filter.kind is FilterKind.LOGIN and name not in named:
                 found.append(f"may ask for its own login ({name})")
+            elif check.filter.kind is FilterKind.EXTERNAL_CHECK:
+                found.append(f"lets another service decide who gets in ({name})")
             elif (
                 check.filter.kind is FilterKind.UNKNOWN
                 and name not in virtual_host.missing_middlewares.values()

@@ -22,9 +22,11 @@ def security(spec: Raw, title: str) -> Iterator[Filter]:
             yield Filter(FilterKind.UNKNOWN, title, "also admits visitors without a token")
         elif spec.get(key):
             yield Filter(FilterKind.LOGIN, title)
+    if spec.get("extAuth"):
+        yield Filter(FilterKind.EXTERNAL_CHECK, title, spec_hash=text(spec["extAuth"]))
     if spec.get("authorization") is not None:
         yield from _authorization(mapping(spec["authorization"], "spec.authorization"), title)
-    yield from unknown_fields(spec, title, "authorization", "mergeType", *POLICY_LOGINS)
+    yield from unknown_fields(spec, title, "authorization", "extAuth", "mergeType", *POLICY_LOGINS)
 
 
 def client_traffic(spec: Raw, title: str) -> Iterator[Filter]:

@@ -32,7 +32,7 @@ def authorization(spec: Raw, title: str) -> Iterator[Filter]:
         ranges = coarse_ranges(it for listed in lists for it in listed) if all(lists) else ()
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
     elif action == "CUSTOM" and has_catch_all:
-        yield Filter(FilterKind.LOGIN, title, "asks an external service")
+        yield Filter(FilterKind.EXTERNAL_CHECK, title)
     elif rules and all(_asks_for_token(rule, action) for rule in rules):
         yield Filter(FilterKind.LOGIN, title)
     else:

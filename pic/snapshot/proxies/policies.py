@@ -144,6 +144,8 @@ class Policies:
     def _attach(self, filters: Sequence[Filter], named: Sequence[PolicyTarget], body: Raw) -> None:
         # Another target does not change what the policy does, so it must not end an approval.
         spec = {key: it for key, it in part(body, "spec").items() if not key.startswith("target")}
+        if spec.get("extAuth"):
+            spec["extAuth"] = True  # Stored approvals hash only that it is set.
         content = hashed(spec)
         for target in named:
             self._attached[target.kind, target.namespace, target.name] += (

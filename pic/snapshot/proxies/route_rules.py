@@ -4,6 +4,7 @@ from pic.core.json_values import MalformedError, Raw, integer, maps, text
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule, Reference
 from pic.settings.kinds import SERVICE
 from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.projection import hashed
 
 _MATCHES = {"PathPrefix": MatchKind.ELEMENTS, "Exact": MatchKind.EXACT}
 _HARMLESS_FILTERS = (
@@ -46,7 +47,8 @@ def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> Pro
                 Reference(word(named, "group"), word(named, "kind"), namespace, word(named, "name"))
             )
         elif kind == "ExternalAuth":
-            found.append(Filter(FilterKind.LOGIN, f"{kind} on {title}"))
+            name, spec_hash = f"{kind} on {title}", hashed(item.get("externalAuth"))
+            found.append(Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash))
         elif kind not in _HARMLESS_FILTERS:
             found.append(_unknown(kind or "a filter without a type", title))
     return ProxyRule(

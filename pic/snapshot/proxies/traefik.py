@@ -15,7 +15,7 @@ from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAE
 from pic.snapshot.loose import maps_at, part, word
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.parse import identity
-from pic.snapshot.projection import projected
+from pic.snapshot.projection import hashed, projected
 
 _ALLOW_LISTS = ("ipAllowList", "ipWhiteList")
 
@@ -63,6 +63,7 @@ def middleware(body: Raw) -> Middleware:
         chain=tuple(chain),
         ranges=tuple(ranges),
         plugins=tuple(sorted(part(spec, "plugin"))),
+        spec_hash=hashed(projected(MIDDLEWARE, body).get("spec")),
     )
 
 

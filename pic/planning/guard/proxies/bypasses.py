@@ -20,7 +20,8 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
 
     It keeps the filters of `before`, if that entry is for the same proxy.
     """
-    logins = {it.filter.name for it in virtual_host.of_kind(FilterKind.LOGIN)}
+    checks = (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
+    logins = {it.filter.name for it in virtual_host.filters if it.filter.kind in checks}
     # A plugin that the settings list as `trusted` counts too, since it may be a login.
     others = {it.filter.name for it in virtual_host.filters if it.may_protect} - logins
     if before and before.address == virtual_host.proxy.address:

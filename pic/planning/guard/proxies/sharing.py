@@ -15,6 +15,7 @@ from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
+from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
@@ -428,6 +429,9 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
     the answer is False.
     """
     route = route_filter.route
+    # An external check is no reason to block a host.
+    if route_filter.filter.kind is FilterKind.EXTERNAL_CHECK:
+        return False
     # pic cannot tell if the filter may not apply (`doubt`), or if the register lacks the routes. It
     # lacks them after an earlier release, and after a run that could not list their kind.
     if route_filter.doubt or before is None or route.about.kind in before.public:

@@ -18,6 +18,7 @@ from pic.planning.hosts.proxies import assignment, filters
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
+from pic.settings.parse import ForeignProtection
 
 _DENY_ALL = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 
@@ -151,14 +152,18 @@ def _route_notices(
 def _filter_notices(
     virtual_host: VirtualHost, policy: AccessPolicy, about: Ref
 ) -> Iterator[Notice]:
-    """Yield notices on unlisted annotations, and on address lists that may refuse the tunnel.
+    """Yield notices on filters that need no approval, and on lists that may refuse the tunnel.
 
     An *unlisted* annotation has the proxy's prefix, but pic does not know it. A blocked host gets
     no notice on address lists, since nobody reaches them.
     """
     host = virtual_host.host
-    if unlisted := virtual_host.open_to_strangers(FilterKind.UNLISTED, policy):
-        yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, unlisted), host)
+    doubtful = virtual_host.open_to_strangers(FilterKind.UNLISTED, policy)
+    # With `hold`, the guard reports these.
+    if virtual_host.foreign_protection is ForeignProtection.WARN:
+        doubtful += virtual_host.unverified(policy)
+    if doubtful:
+        yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, doubtful), host)
     if policy.blocked:
         return
     for it in virtual_host.of_kind(FilterKind.ADDRESS_LIST):

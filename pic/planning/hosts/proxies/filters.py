@@ -171,9 +171,8 @@ def _of_attached_policies(route: ProxyRoute) -> Iterator[Filter]:
     for parent in (route.listener.gateway.source, route.listener.parent):
         for it in parent.filters:
             # The SecurityPolicy of a route replaces that of its Gateway, unless it asks to merge.
-            is_replaced = (
-                has_security_policy and it.kind is FilterKind.LOGIN and it.name.startswith(POLICY)
-            )
+            is_check = it.kind in (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
+            is_replaced = has_security_policy and is_check and it.name.startswith(POLICY)
             if it.section in ("", route.listener.spec.name) and not is_replaced:
                 yield it
         yield from map(_login_as_unsure, keys.of(parent.annotations, route.software.tables))
@@ -198,13 +197,13 @@ def _title(reference: Reference) -> str:
 
 
 def is_trusted(found: Filter, proxy: Proxy) -> bool:
-    """Say whether `trusted` in a proxy's settings lists a filter that pic does not know.
+    """Say whether `trusted` in a proxy's settings lists a filter whose effect pic cannot tell.
 
     A Middleware or another object is listed by its name. An annotation is listed as `key=value`,
     and the hash of that value must be the filter's `content`. An address list or a login never
     counts.
     """
-    if found.kind not in (FilterKind.UNKNOWN, FilterKind.UNLISTED):
+    if found.kind not in (FilterKind.UNKNOWN, FilterKind.UNLISTED, FilterKind.EXTERNAL_CHECK):
         return False
     # The two names are equal for a Middleware or another object, and differ for an annotation.
     if trusted_name(found) == found.name:

@@ -1,4 +1,4 @@
-"""Turns Traefik's Middlewares into filters. Only the types that are listed here are harmless."""
+"""Turns Traefik's Middlewares into filters. A type that pic does not list is unknown."""
 
 import re
 from collections import defaultdict
@@ -6,17 +6,12 @@ from collections.abc import Iterable, Iterator
 
 from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
+from pic.settings.kinds import HARMLESS_MIDDLEWARES, MIDDLEWARE_LOGINS
 
 CRD_SUFFIX = "@kubernetescrd"
 _ADDRESS_LIST_TYPES = frozenset({"ipAllowList", "ipWhiteList"})
-_LOGIN_TYPES = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
-_HARMLESS_TYPES = frozenset(
-    {
-        *("addPrefix", "replacePath", "replacePathRegex", "stripPrefix", "stripPrefixRegex"),
-        *("redirectRegex", "redirectScheme", "errors", "chain"),
-        *("headers", "contentType", "passTLSClientCert", "encodedCharacters", "grpcWeb"),
-        *("buffering", "circuitBreaker", "compress", "inFlightReq", "rateLimit", "retry"),
-    }
+_KNOWN_TYPES = frozenset(
+    {*HARMLESS_MIDDLEWARES, *MIDDLEWARE_LOGINS, *_ADDRESS_LIST_TYPES, "forwardAuth"}
 )
 
 
@@ -50,7 +45,7 @@ class Middlewares:
             self._by_name[normalised(f"{it.namespace}-{it.name}{CRD_SUFFIX}")].append(it)
 
     def filters(self, listed: Iterable[str]) -> Iterator[Filter]:
-        """Yield the logins, address lists and unknown filters of named Middlewares and chains.
+        """Yield the filters of named Middlewares and chains, without those that are harmless.
 
         A name without a Middleware yields an unknown filter. Several Middlewares may have one full
         name, and then it is a login only if all of them are.
@@ -58,7 +53,7 @@ class Middlewares:
         for name, matches in self._with_chains(listed).items():
             if not matches:
                 yield Filter.unread(name)
-            elif all(_LOGIN_TYPES.intersection(it.types) for it in matches):
+            elif all(set(it.types).intersection(MIDDLEWARE_LOGINS) for it in matches):
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:
                 yield from _risks(name, middleware)
@@ -80,17 +75,20 @@ class Middlewares:
 
 
 def _risks(name: str, middleware: Middleware) -> Iterator[Filter]:
-    """Yield a filter if a Middleware is an address list, a plugin, or of an unknown type.
+    """Yield a filter for an address list, an external check, a plugin or an unknown type.
 
     A list that admits `0.0.0.0/0` keeps nobody out, so it does not count.
     """
     if _ADDRESS_LIST_TYPES.intersection(middleware.types) and "0.0.0.0/0" not in middleware.ranges:
         yield Filter(FilterKind.ADDRESS_LIST, name, ranges=middleware.ranges)
-    if middleware.plugins:
-        plugins = " and ".join(middleware.plugins)
+    spec_hash = middleware.spec_hash
+    if "forwardAuth" in middleware.types:
+        yield Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash)
+    if plugins := " and ".join(middleware.plugins):
         # The plugins' names become the filter's `content`, so a new plugin needs a new approval.
-        yield Filter(FilterKind.UNKNOWN, name, f"runs the plugin {plugins}", plugins)
-    elif others := " and ".join(
-        sorted(set(middleware.types) - _HARMLESS_TYPES - _ADDRESS_LIST_TYPES - _LOGIN_TYPES)
-    ):
-        yield Filter(FilterKind.UNKNOWN, name, f"has the type {others}", others)
+        detail = f"runs the plugin {plugins}"
+        yield Filter(FilterKind.UNKNOWN, name, detail, plugins, spec_hash=spec_hash)
+    elif others := " and ".join(sorted(set(middleware.types) - _KNOWN_TYPES)):
+        yield Filter(
+            FilterKind.UNKNOWN, name, f"has the type {others}", others, spec_hash=spec_hash
+        )

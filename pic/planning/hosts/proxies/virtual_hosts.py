@@ -23,7 +23,7 @@ from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import filters as keys
-from pic.settings.parse import Settings
+from pic.settings.parse import ForeignProtection, Settings
 
 _MOST_DEFAULTS = 8
 _SERVED_ELSEWHERE_DOUBT = (
@@ -106,6 +106,8 @@ class RouteFilter:
 
     def __str__(self) -> str:
         title, found = self.route.about.title, self.filter
+        if found.kind is FilterKind.EXTERNAL_CHECK:
+            return f"{title} has {found.name}, which lets another service decide who gets in"
         if found.kind is not FilterKind.ADDRESS_LIST:
             return f"{title} has {found.name}, which {found.detail or 'pic does not know'}"
         words = f"{title} is behind the address allow list {found.name}"
@@ -122,6 +124,7 @@ class VirtualHost:
         logins: The routes at which the proxy surely asks for a login, with the logins' names.
         missing_middlewares: The name of a Middleware that does not exist, by the object in
             `outages` that uses it.
+        foreign_protection: The setting that says what an external check needs.
     """
 
     host: str
@@ -131,6 +134,7 @@ class VirtualHost:
     outages: Mapping[Ref, str]
     logins: Sequence[tuple[ServedObject, Sequence[str]]]
     missing_middlewares: Mapping[Ref, str]
+    foreign_protection: ForeignProtection
 
     def outage(self, source: Ref) -> HostProblem:
         """Return the remark that says why the proxy may not serve an object to the tunnel.
@@ -163,14 +167,23 @@ class VirtualHost:
         """Return the address lists that strangers would pass with the tunnel's local address."""
         return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
 
+    def unverified(self, policy: AccessPolicy) -> list[RouteFilter]:
+        """Return the external checks that strangers can reach, and that nobody vouches for.
+
+        They cause a warning. With `foreignProtection: hold` they need an approval instead, but
+        unlike an unknown filter they never block a host.
+        """
+        return self.open_to_strangers(FilterKind.EXTERNAL_CHECK, policy)
+
     def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters for which pic cannot tell whether they keep strangers out.
 
-        There are three kinds:
+        Each needs an approval. There are four kinds:
 
         - unknown filters that strangers can reach;
         - address lists that strangers can reach, and that may not apply (`doubt`);
-        - address lists at paths that Pangolin's rules deny, since a crafted path can get past them.
+        - address lists at paths that Pangolin's rules deny, since a crafted path can get past them;
+        - with `foreignProtection: hold`, those of `unverified`.
         """
         if not self.filters or not strangers.can_enter(policy):
             return []
@@ -179,6 +192,8 @@ class VirtualHost:
         for it in self.of_kind(FilterKind.ADDRESS_LIST):
             if not strangers.can_reach(it.paths, policy):
                 found.append(replace(it, doubt=_DENIED_BY_PATH_DOUBT))
+        if self.foreign_protection is ForeignProtection.HOLD:
+            found += self.unverified(policy)
         return found
 
 
@@ -187,6 +202,7 @@ class VirtualHosts:
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._proxies = ProxyIndex(snapshot, settings)
+        self._foreign_protection = settings.foreign_protection
         self._assignment = RouteAssignment(snapshot, settings, self._proxies)
         self._routes, self._filters = ProxyRoutes(snapshot), Filters(snapshot, settings)
         # Many hosts share a proxy and its routes, so each of these lookups is cached.
@@ -250,6 +266,7 @@ class VirtualHosts:
             missing_middlewares={
                 it.about: name for it in routes if (name := self._missing_middleware_of(it))
             },
+            foreign_protection=self._foreign_protection,
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:

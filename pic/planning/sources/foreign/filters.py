@@ -16,6 +16,7 @@ Annotations = Mapping[str, str | None]
 
 _FILTER_KIND_BY_CHECK = {
     SnippetCheck.LOGIN: FilterKind.LOGIN,
+    SnippetCheck.EXTERNAL: FilterKind.EXTERNAL_CHECK,
     SnippetCheck.UNLISTED: FilterKind.UNLISTED,
     SnippetCheck.UNKNOWN: FilterKind.UNKNOWN,
     SnippetCheck.ADDRESS: FilterKind.ADDRESS_LIST,
@@ -24,6 +25,7 @@ _WHOLE_HOST_NAMES = (
     *("server-snippet", "frontend-config-snippet", "config-frontend", "cr-frontend"),
     *("auth-tls-", "client-ca", "router.tls.options", "route-acl", "skipper-routes"),
 )
+_EXTERNAL_CHECK_NAMES = ("auth-url", "auth-uri", "oauth")
 _NGINX_ALLOW_LISTS = ("whitelist-source-range", "allowlist-source-range")
 
 
@@ -47,8 +49,12 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
         kind = _FILTER_KIND_BY_CHECK.get(summary.check)
         if kind is None:
             continue
-        if kind is FilterKind.LOGIN and not _asks_for_login(row, annotations, controllers):
-            continue
+        if kind is FilterKind.LOGIN:
+            if not _asks_for_login(row, annotations, controllers):
+                continue
+            # A snapshot stores each of these as a login, so the key tells them apart.
+            if _name(row) in _EXTERNAL_CHECK_NAMES:
+                kind = FilterKind.EXTERNAL_CHECK
         # In F5's nginx, the other Ingresses of a host inherit from the one marked "master".
         is_master = (
             controller is nginx.F5_NGINX

@@ -16,11 +16,13 @@ class SnippetCheck(StrEnum):
 
     Attributes:
         REQUEST: It refuses some requests, whoever sends them.
+        EXTERNAL: It asks another service about each request.
     """
 
     NOTHING = "nothing"
     REQUEST = "request"
     LOGIN = "login"
+    EXTERNAL = "external"
     UNLISTED = "unlisted"
     UNKNOWN = "unknown"
     ADDRESS = "address"
@@ -90,7 +92,12 @@ _HARMLESS_DIRECTIVES = _any_of(r"""
     auth_request_set set_real_ip_from real_ip_(header|recursive) break location limit_except
 """)
 _INTERNAL_REDIRECTS = frozenset({"rewrite", "try_files", "error_page"})
-_LOGINS = frozenset({"auth_basic", "auth_request", "auth_jwt", "ssl_verify_client"})
+_LOGINS = {
+    "auth_basic": SnippetCheck.LOGIN,
+    "auth_jwt": SnippetCheck.LOGIN,
+    "auth_request": SnippetCheck.EXTERNAL,
+    "ssl_verify_client": SnippetCheck.LOGIN,
+}
 
 
 def nginx(text: str) -> Summary:
@@ -192,7 +199,7 @@ class _Nginx:
         """Return how a `set`, an internal redirect or a login directive restricts visitors.
 
         The result is `UNKNOWN` if an argument uses the client's address or an unknown variable.
-        Otherwise it is `LOGIN` for a login that is switched on, and mostly `NOTHING` for the rest.
+        Otherwise it is the check of a login that is switched on, and mostly `NOTHING` for the rest.
         For a `set`, this also records what the variable depends on, since later directives may use
         it.
         """
@@ -210,7 +217,7 @@ class _Nginx:
             return SnippetCheck.UNKNOWN
         if name in _LOGINS:
             if first_argument not in ("off", "optional", "optional_no_ca"):
-                return SnippetCheck.LOGIN
+                return _LOGINS[name]
             # At the snippet's top level, "off" may also disable the login that an annotation sets.
             return SnippetCheck.NOTHING if self._block_depth else SnippetCheck.UNKNOWN
         return SnippetCheck.NOTHING

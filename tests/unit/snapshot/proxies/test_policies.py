@@ -9,6 +9,7 @@ from tests.support.routes import World, with_metadata
 GATEWAY, ROUTE = {"kind": "Gateway", "name": "public"}, {"kind": "HTTPRoute", "name": "web"}
 HTTPS = listener("https", port=443, protocol="HTTPS")
 LOGIN, UNKNOWN, LIST = ("login", ()), ("unknown", ()), ("address list", (LAN,))
+EXTERNAL = ("external check", ())
 BASIC = {"basicAuth": {"users": {"name": PRIVATE}}}
 LUA = {"lua": [{"inline": PRIVATE}]}
 
@@ -36,6 +37,8 @@ def at_gateway(kind, spec):
         ({"cors": {"allowOrigins": ["*"]}, "csrf": {"a": 1}}, []),
         (BASIC, [LOGIN]),
         ({"jwt": {"providers": [PRIVATE]}}, [LOGIN]),
+        ({"oidc": {"clientID": PRIVATE}}, [LOGIN]),
+        ({"extAuth": {"http": {"path": PRIVATE}}}, [EXTERNAL]),
         ({"jwt": {"optional": True}}, [UNKNOWN]),
         ({"invented": {"key": PRIVATE}}, [UNKNOWN]),
         (rules(allow(clientCIDRs=[LAN])), [LIST]),
@@ -76,7 +79,7 @@ def test_a_security_policy(spec, expected):
         ),
         ({"rules": [{"when": [{"key": "request.headers[key]", "values": [PRIVATE]}]}]}, [UNKNOWN]),
         ({"rules": [origin(requestPrincipals=["*"])]}, [LOGIN]),
-        ({"action": "CUSTOM", "rules": [{}]}, [LOGIN]),
+        ({"action": "CUSTOM", "rules": [{}]}, [EXTERNAL]),
     ],
 )
 def test_a_policy_of_istio(spec, expected):
@@ -187,3 +190,13 @@ def test_a_harmless_policy_counts_only_if_it_replaces_that_of_the_gateway(spec, 
 
     assert [it.kind for it in world.snapshot.ingresses[0].filters] == kinds
     assert "ForeignProtection" not in [it.reason for it in world.plan.notices]
+
+
+def test_only_the_spec_hash_of_an_external_check_follows_its_service():
+    one, other = (
+        at_gateway("SecurityPolicy", {"extAuth": {"http": {"path": it}}})[0] for it in "ab"
+    )
+
+    # Stored approvals hash `content`, so it keeps this value.
+    assert one.content == other.content == "sha256:2b382fcde758dd4f"
+    assert one.spec_hash != other.spec_hash

@@ -45,7 +45,7 @@ def test_an_extension_counts_on_a_rule_and_on_a_backend(body):
     ("body", "kinds"),
     [
         (filtered("CORS"), []),
-        (filtered("ExternalAuth"), ["login"]),
+        (filtered("ExternalAuth", externalAuth={"http": {"path": PRIVATE}}), ["external check"]),
         (filtered("Invented", key=PRIVATE), ["unknown"]),
         (rule(invented=PRIVATE), ["unknown"]),
         # Snapshot files of earlier releases have these two.

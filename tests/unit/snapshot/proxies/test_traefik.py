@@ -28,6 +28,18 @@ def test_a_middleware(spec, field, expected):
     assert getattr(parsed(custom("Middleware", **spec)).middlewares[0], field) == expected
 
 
+@pytest.mark.parametrize(
+    ("kind", "is_hashed"),
+    [("plugin", True), ("forwardAuth", True), ("invented", True), ("headers", False)],
+)
+def test_the_hash_of_a_middleware_covers_each_value_unless_it_is_harmless(kind, is_hashed):
+    specs = ({kind: {"part": {"key": value}}} for value in (PRIVATE, "other"))
+
+    one, other = (parsed(custom("Middleware", **it)).middlewares[0] for it in specs)
+
+    assert (one.spec_hash != other.spec_hash) is is_hashed
+
+
 def test_a_broken_chain_does_not_pass_for_an_empty_one():
     snapshot = parsed(custom("Middleware", chain={"middlewares": ["lan"]}))
 

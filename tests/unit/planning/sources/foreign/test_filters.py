@@ -14,6 +14,7 @@ SHARED = "ingress.kubernetes.io/"
 ALB = "alb.ingress.kubernetes.io/"
 LIST, LOGIN = FilterKind.ADDRESS_LIST, FilterKind.LOGIN
 UNKNOWN, UNLISTED = FilterKind.UNKNOWN, FilterKind.UNLISTED
+EXTERNAL = FilterKind.EXTERNAL_CHECK
 PROXIES = [it for it in foreign_annotations.CONTROLLERS if it not in peers.PEERS]
 LAN = "10.0.0.0/8"
 
@@ -32,9 +33,9 @@ CASES = [
     ("nginx", {f"{N}whitelist-source-range": f"{LAN},::/0"}, [LIST]),
     ("nginx", {f"{N}whitelist-source-range": f"{LAN}, 0.0.0.0/0"}, []),
     ("nginx", {f"{N}denylist-source-range": LAN}, []),
-    ("nginx", {f"{N}auth-url": "https://a", f"{N}auth-snippet": "proxy_method GET;"}, [LOGIN]),
+    ("nginx", {f"{N}auth-url": "https://a", f"{N}auth-snippet": "proxy_method GET;"}, [EXTERNAL]),
     ("nginx", {f"{N}auth-snippet": "if ($remote_addr = 10.0.0.1) { return 200; }"}, [LIST]),
-    ("nginx", {f"{N}auth-url": "a", f"{N}allowlist-source-range": LAN}, [LIST, LOGIN]),
+    ("nginx", {f"{N}auth-url": "a", f"{N}allowlist-source-range": LAN}, [LIST, EXTERNAL]),
     (
         "nginx",
         {f"{N}auth-url": "a", f"{N}allowlist-source-range": LAN, f"{N}satisfy": "any"},

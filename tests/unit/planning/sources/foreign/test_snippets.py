@@ -30,8 +30,8 @@ NGINX = {
         "location /metrics { internal; }",
         "allow 0.0.0.0/0; deny all;",
     ],
+    SnippetCheck.EXTERNAL: ["auth_request /check;", "auth_basic Staff; auth_request /check;"],
     SnippetCheck.LOGIN: [
-        "auth_request /check;",
         'auth_basic "Staff"; auth_basic_user_file /users;',
     ],
     SnippetCheck.UNKNOWN: [
