@@ -77,6 +77,7 @@ class Desired:
         gateways: The Gateways through which a namespace claims a host, by namespace and host.
         behind_proxy: The sources of each host that leads to a proxy.
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
+        named_by: The sources that name each host, including those that pic ignores.
         perhaps_wanted: The ids of live DNS records that may belong to an unreadable source.
         requested_access: By namespace and name of each live host that is claimed.
         removal_reasons: Why live objects of this stack are not desired, by namespace and name, and
@@ -102,6 +103,7 @@ class Desired:
     gateways: Mapping[Key, Collection[str]] = field(default_factory=dict)
     behind_proxy: Mapping[str, Sequence[Ref]] = field(default_factory=dict)
     closed_ports: frozenset[Key] = frozenset()
+    named_by: Mapping[str, Sequence[Ingress]] = field(default_factory=dict)
     perhaps_wanted: frozenset[str] = frozenset()
 
     requested_access: Mapping[Key, RequestedAccess] = field(default_factory=dict)

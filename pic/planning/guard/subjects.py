@@ -15,12 +15,13 @@ from pic.model import names
 from pic.model.access import LOCKS
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress
-from pic.model.notices import Ref, Verdict
+from pic.model.notices import NO_STOP, Ignored, Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.secrets import Stamp
+from pic.planning.desired import Desired
 from pic.planning.hosts import effective_access, protections, stack_conflicts
 from pic.planning.ownership import conflicts, markers, moves
 from pic.planning.ownership.inventory import Inventory
@@ -490,20 +491,26 @@ class HostSubjects:
         """
         return moves.changes_owners(self.known[host].entry, self.planned[host])
 
-    def is_disabled(self, subject: Subject) -> bool:
-        """Say whether every Ingress of a live host has switched pic off."""
-        uids = _owner_uids(subject.live) if isinstance(subject.live, LiveResource) else set()
-        owners = [self._sources_by_uid[uid] for uid in uids & self._sources_by_uid.keys()]
-        return bool(owners) and all(map(self._is_off, owners))
+    def is_disabled(self, subject: Subject, desired: Desired) -> bool:
+        """Say whether a live host still has sources, and all of them have switched pic off.
 
-    def _is_off(self, ingress: Ingress) -> bool:
-        """Say whether a source has switched pic off by its annotation.
-
-        An Ingress of another controller counts as off unless it opts in.
+        A live host records only some of its sources, and behind a Gateway none. So the sources that
+        name the host count too, but only in a namespace that is known to own it.
         """
-        if selection.controller_of(ingress, self._settings):
-            return not selection.opts_in(ingress)
-        return annotations.read(ingress.annotations).enabled is Switch.OFF
+        if not (isinstance(subject, HostSubject) and subject.live):
+            return False
+        uids = _owner_uids(subject.live) & self._sources_by_uid.keys()
+        sources = [self._sources_by_uid[uid] for uid in uids]
+        for source in desired.named_by.get(subject.id, ()):
+            # A source that pic ignores anyway, such as an Ingress of another class, does not count.
+            counts = source.key not in desired.ignored or _is_off(source, desired)
+            if counts and source.namespace in subject.entry.owners:
+                sources.append(source)
+        # An Ingress of another controller also switches pic off by dropping its opt-in.
+        return bool(sources) and all(
+            _is_off(it, desired) or desired.ignored.get(it.key, NO_STOP).reason is Ignored.LOCAL
+            for it in sources
+        )
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live host is removed because another stack had it first."""
@@ -639,7 +646,7 @@ class RecordSubjects:
         """
         return name not in self._never_removed
 
-    def is_disabled(self, _subject: Subject) -> bool:
+    def is_disabled(self, _subject: Subject, _desired: Desired) -> bool:
         """Return False: a record that its Ingress switches off counts like any other removal."""
         return False
 
@@ -692,6 +699,12 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
     """Say whether `pic:namespaces` leaves a namespace out; False if the namespace is unknown."""
     listed = settings.namespaces
     return bool(listed) and namespace is not None and namespace not in listed
+
+
+def _is_off(source: Ingress, desired: Desired) -> bool:
+    """Say whether a source has `enabled: "false"`, or inherits that from its Gateway."""
+    is_inherited = desired.ignored.get(source.key) is selection.DISABLED
+    return is_inherited or annotations.read(source.annotations).enabled is Switch.OFF
 
 
 def _with_stack(namespace: str, stack: str) -> str:

@@ -121,7 +121,8 @@ class Verdicts:
         # source may still arrive is never taken for a preview.
         owners = subject.owners or ("",)
         is_preview = not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
-        is_intended = self._subjects.is_disabled(subject) or self._is_closed_port(subject)
+        is_disabled = self._subjects.is_disabled(subject, self._desired)
+        is_intended = is_disabled or self._is_closed_port(subject)
         return is_preview or is_intended or self._subjects.loses_conflict(subject)
 
     def _is_closed_port(self, subject: Subject) -> bool:

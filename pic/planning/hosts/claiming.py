@@ -18,6 +18,9 @@ def claims_of(
     """Return the hosts and ports that each source asks for, whoever gets them in the end."""
     snapshot, settings = request.snapshot, request.settings
     reader = ClaimReader(rules, inventory, settings, notices)
+    for source in snapshot.ingresses:
+        for rule in source.rules:
+            reader.named_by[names.normalised(rule.host)].append(source)
     ingresses = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
     selected, ignored = select(ingresses, snapshot.classes, settings, notices, rules.absences)
     reader.ignored.update(ignored)

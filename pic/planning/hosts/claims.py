@@ -171,6 +171,7 @@ class Claims:
     refused: tuple[RefusedClaim, ...]
     gateways: Mapping[Key, set[str]]
     closed_ports: frozenset[Key]
+    named_by: Mapping[str, Sequence[Ingress]]
 
 
 @frozen
@@ -263,7 +264,7 @@ class ClaimReader:
 
     Attributes:
         claimants: A source that has claimed a host so far, by its namespace and the host.
-        ignored: As in `Claims` so far, like `refused`, `gateways` and `closed_ports`.
+        ignored: As in `Claims` so far, like `refused`, `gateways`, `closed_ports` and `named_by`.
     """
 
     def __init__(
@@ -282,11 +283,14 @@ class ClaimReader:
         self.refused: list[RefusedClaim] = []
         self.gateways: dict[Key, set[str]] = defaultdict(set)
         self.closed_ports: set[Key] = set()
+        self.named_by: dict[str, list[Ingress]] = defaultdict(list)
 
     def result(self, of_hosts: Sequence[Claim], of_ports: Sequence[Claim]) -> Claims:
         """Return the claims, with the ignored and refused sources that this reader has noted."""
         refused, closed_ports = tuple(self.refused), frozenset(self.closed_ports)
-        return Claims(of_hosts, of_ports, self.ignored, refused, self.gateways, closed_ports)
+        return Claims(
+            of_hosts, of_ports, self.ignored, refused, self.gateways, closed_ports, self.named_by
+        )
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get a host, and warn the source."""

@@ -158,6 +158,7 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             if it.is_behind_proxy
         },
         closed_ports=claims.closed_ports,
+        named_by=claims.named_by,
         requested_access={
             it.claimed.live.key: it.requested for it in hosts if it.claimed.live and it.requested
         },

@@ -221,6 +221,9 @@ class RouteClaims:
             hostnames = [names.normalised(rule.host) for rule in source.rules] or [""]
             attached, excluded = self._parents.attach(spec, source.namespace, hostnames)
             route = _Route(source, spec, hostnames, attached, excluded)
+            # A route may have its host from the listener.
+            for attachment in attached:
+                self._reader.named_by[attachment.host].append(source)
             if stop := _ignored(route):
                 self._reader.ignored[source.key] = stop
                 # Without an exclusion, the route names no Gateway that the settings list.
