@@ -73,6 +73,14 @@ class RunContext:
         return len(self.plan.resources) + len(self.changes.removed)
 
     @property
+    def kept_down(self) -> set[str]:
+        """The hosts that their sources want up, and that the guard blocks or does not declare."""
+        # A resource of others goes on serving while its take-over is held.
+        serving = (*self.plan.resources, *(it for it in self.snapshot.live if it.offered))
+        wanted = {it.host for it in self.log.desired.resources if not it.spec.http.block_access}
+        return wanted - {it.host for it in serving if not it.spec.http.block_access}
+
+    @property
     def settings(self) -> Settings:
         """The settings of the run."""
         return self.config.settings

@@ -126,7 +126,9 @@ def _wait(context: RunContext, options: argparse.Namespace) -> None:
     Raises:
         FailedError: Some hosts are not ready in time.
     """
-    keys = [resource.key for resource in context.plan.resources]
+    # No wait brings up a host that a hold keeps down, and the exit code reports the hold.
+    kept_down = context.kept_down
+    keys = [it.key for it in context.plan.resources if it.host not in kept_down]
     # A probe is judged by the block and the rules that are in force.
     mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
     read: https_probe.Read = published_status.Poller(context, mode).read

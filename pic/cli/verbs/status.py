@@ -46,8 +46,8 @@ def add(verbs: common.Verbs) -> None:
         " ready, and with code 5 if a target cannot be read or the watcher's status is out of date."
         " It exits with code 6 if a host is pending or has an error, such as a missing Service or a"
         " protection that is not in force. It also does so if a DNS record has an error, if a"
-        " change has failed, if a host exposes an Ingress that nobody has approved, or if Ingresses"
-        " ask for hosts and none is exposed.",
+        " change has failed, if a hold keeps a host down, if a host exposes an Ingress that nobody"
+        " has approved, or if Ingresses ask for hosts and none is exposed.",
         f"  {pic} status --stack prod\n"
         f"  {pic} status --stack prod --wait 300    wait up to five minutes for all hosts\n"
         f"  {pic} status --stack prod --namespace shop --access public    list its public hosts\n"

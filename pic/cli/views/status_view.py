@@ -84,12 +84,17 @@ class Shown:
         return "" if self.report.rows else accounts.none_exposed(self.sources, self.absent)
 
     @property
+    def kept_down(self) -> list[str]:
+        """The hosts that a hold keeps from visitors, although their sources want them up."""
+        return sorted({str(it["host"]) for it in self.asked if it.get("down")})
+
+    @property
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
         has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
         is_down = any(it["reason"] in NO_BACKEND or it.get("lost") for it in self.asked)
         has_broken_record = any(it.state == ReadyState.ERROR for it in self.records)
-        if has_failed or is_down or has_broken_record or self.none_exposed:
+        if has_failed or is_down or self.kept_down or has_broken_record or self.none_exposed:
             return False
         return self.report.is_ready
 
@@ -146,6 +151,7 @@ class Shown:
         asked = [
             it for it in asked if it["host"] not in self.dns_only or it["state"] not in _UNSEEN
         ]
+        down = ", ".join(self.kept_down)
         parts = (
             text.unread(self.unread),
             *(f"Warning: {visible(it)}" for it in self.doubts),
@@ -165,6 +171,7 @@ class Shown:
             ),
             text.sources(self.sources, view),
             text.render_held(self.held),
+            down and f"Down until you approve: {down}",
             self.none_exposed and f"{self.none_exposed}.",
             accounts.line(self.sources, words),
         )
@@ -215,13 +222,19 @@ def refusal_of(context: RunContext) -> RefusedError | None:
 
 
 def _unexposed(context: RunContext) -> list[Json]:
-    """Return the hosts that are not exposed as asked, and mark those whose resource has gone."""
+    """Return the hosts that are not exposed as asked.
+
+    A host is marked as `lost` if its resource has gone, and as `down` if a hold keeps it down.
+    """
     entries = context.memory.stored.hosts.values()
     deployed = {it.host for it in entries if not it.gone and not it.withheld}
     lost = deployed & {it.host for it in context.changes.created}
     message = f"the register has it, but its resource is missing. {wording.sentence(Deploy())}"
     hosts = list(accounts.unexposed(context.plan, context.changes))
+    kept_down = context.kept_down
     for host in hosts:
+        if host["state"] == Ending.HELD and host["host"] in kept_down:
+            host.update(down=True)
         if host["state"] == accounts.PLANNED and host["host"] in lost:
             host.update(lost=True, message=message)
     return hosts

@@ -26,6 +26,7 @@ class HostUnderCheck:
         notices: The notices about the host at objects in those namespaces.
         differing: The path of each field that the next run changes, such as `spec.tunnelRef`.
         stop: Why planning keeps the host as it is.
+        is_kept_down: Whether the plan blocks or removes the host, although its sources want it up.
     """
 
     live: LiveResource
@@ -36,6 +37,7 @@ class HostUnderCheck:
     notices: Sequence[Notice]
     differing: Sequence[str]
     stop: Stop = NO_STOP
+    is_kept_down: bool = False
 
     @property
     def was_deployed(self) -> bool:
@@ -69,7 +71,7 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     memory, plan, desired = context.memory, context.plan, context.log.desired
     resources = {it.key: it for it in plan.resources}
     changed_fields = {it.live.key: it.fields for it in context.changes.updated}
-    notices = defaultdict(list)
+    kept_down, notices = context.kept_down, defaultdict(list)
     for notice in plan.notices:
         notices[notice.host].append(notice)
     for live in Inventory(context.snapshot.live, memory).ours:
@@ -92,5 +94,13 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
         differing = [it.path for it in changed_fields.get(live.key, ()) if it.old or it.new]
         why_kept = desired.obstacles.get(live.host, NO_STOP)
         yield HostUnderCheck(
-            live, entry, planned, requested, owners, own_notices, differing, why_kept
+            live,
+            entry,
+            planned,
+            requested,
+            owners,
+            own_notices,
+            differing,
+            why_kept,
+            live.host in kept_down,
         )

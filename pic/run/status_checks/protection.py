@@ -61,18 +61,21 @@ def _is_closed(policy: AccessPolicy) -> bool:
 
 
 def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield why pic blocks a host whose sources ask for no block.
+    """Yield why pic closes a host whose sources ask for no block.
 
-    It is an error if pic blocks the host because the address list at its proxy would be bypassed.
-    Any other block that the plan keeps is a remark.
+    It is an error if a hold keeps the host down, or if the address list at its proxy would be
+    bypassed. A block that only stays because pic cannot plan the host is a remark.
     """
-    if not host.live.policy.blocked or host.requested.policy.blocked:
-        return
-    if bypassed := host.notices_with(Reason.ALLOW_LIST_BYPASSED):
+    is_blocked = host.live.policy.blocked and not host.requested.policy.blocked
+    if is_blocked and (bypassed := host.notices_with(Reason.ALLOW_LIST_BYPASSED)):
         yield HostProblem(
             Link.PROXY, ReadyState.ERROR, bypassed[0].message, repeats=bypassed[0].stop
         )
-    elif host.planned and host.planned.spec.policy.blocked:
+    elif host.is_kept_down:
+        message = "a hold keeps it blocked" if is_blocked else "the next deployment takes it down"
+        advice = "Approve or undo its held change, or follow its warning"
+        yield HostProblem(Link.PROTECTION, ReadyState.ERROR, message, advice=advice)
+    elif is_blocked and host.planned and host.planned.spec.policy.blocked:
         yield remark("it stays blocked for now, although its sources ask for no block")
 
 

@@ -115,7 +115,7 @@ BREAKS = {
     ),
     "deleted domain": (delete_domains, "resource broken", "DomainNotVerified"),
     "domain": (unverify, "resource remark", "DomainNotVerified"),
-    "blocked by hand": (lambda it: dashboard(it, blockAccess=True), "protection remark", "blocked"),
+    "blocked by hand": (lambda it: dashboard(it, blockAccess=True), "protection broken", "blocked"),
     "blocked": (lambda it: deploy(it, block_access="true"), "protection remark", "block-access"),
     "no login": (
         lambda it: it.ingress("red/web", spec=DIRECT, sso="true"),

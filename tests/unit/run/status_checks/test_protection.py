@@ -55,7 +55,6 @@ IN_FORCE = {
     "a held opening": [*live(SSO), *live({})],
     "a held further role": [*live(OPS), *live({"sso-roles": "Ops, Devs"})],
     "a held further method": [*live(SSO), *live(SSO | LOCK)],
-    "a held end of a block": [*live({"block-access": "true"}), *live({})],
     "a rule that the annotation has adopted": [
         *live(SSO),
         Edit("a", "rule", HEALTH),
@@ -109,6 +108,24 @@ def test_rules_that_the_key_may_not_read_may_defeat_a_login(stack, asked, state)
 
     assert (row["state"], row["knowledge"]["access"]["basis"]) == (state, "unknown")
     assert "partly unreadable" in stack.text()
+
+
+@pytest.mark.parametrize("target", [[], [UseOperator()]], ids=["api", "operator"])
+def test_a_held_end_of_a_block_is_an_error_but_no_risk(stack, target):
+    stack.do(*target, *live({"block-access": "true"}), *live({}))
+
+    code, row = stack.row()
+
+    risks = [it["protection"] for it in row["problems"] if it["protection"]]
+    assert (code, row["state"], risks) == (6, "error", [])
+
+
+def test_a_host_that_is_withheld_is_in_error(stack):
+    stack.do(*live(LOCK), Edit("a", "password", value=False), Secret("red", "gone"), *live({}))
+
+    code, row = stack.row()
+
+    assert (code, row["state"], row["access"]) == (6, "error", "blocked")
 
 
 def test_a_host_that_is_blocked_for_an_address_list_is_in_error(stack):
