@@ -11,7 +11,7 @@ from pic.backend.state import StackState
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
-from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
@@ -76,7 +76,8 @@ class RunContext:
     def kept_down(self) -> set[str]:
         """The hosts that their sources want up, and that the guard blocks or does not declare."""
         # A resource of others goes on serving while its take-over is held.
-        serving = (*self.plan.resources, *(it for it in self.snapshot.live if it.offered))
+        serving: list[Resource | LiveResource] = [it for it in self.snapshot.live if it.offered]
+        serving += self.plan.resources
         wanted = {it.host for it in self.log.desired.resources if not it.spec.http.block_access}
         return wanted - {it.host for it in serving if not it.spec.http.block_access}
 
