@@ -155,8 +155,11 @@ def test_a_health_check_does_not_take_down_a_host_behind_a_gateway(site):
     body["metadata"]["annotations"] = {f"{PREFIX}health-check-path": "/up"}
     site.gateway_api(body)
 
-    assert mentions(pic(site, 0, "up"), "TargetCannot", host, f"{PREFIX}health-check-mode")
+    # The stack lists its namespaces, so the Gateway may have routes that pic does not read.
+    assert mentions(pic(site, HELD, "up"), host, "pic:namespaces")
+    run = site.up()
 
+    assert mentions(run.out + run.err, "TargetCannot", host, f"{PREFIX}health-check-mode")
     targets = f"/resource/{site.id_of('behind')}/targets"
     until(lambda: site.api("GET", targets)["targets"][0]["hcHealth"] == "healthy", "newt agrees")
     gets(site, behind="gateway /")
@@ -182,6 +185,32 @@ def test_what_would_bypass_a_whitelist_from_the_dashboard_is_held(site):
     assert "Devs" not in [it["name"] for it in roles]
     site.up()
     gets(site, during="a /", after="a /", role=LOGIN)
+
+
+@pytest.mark.parametrize("max_weakened", [0, 5])
+def test_a_take_over_opens_no_path_until_it_is_approved(site, max_weakened):
+    host, path = site.host("ci"), by_hand(site, "ci", prefix="/hook")
+    only_hook = {("ci", "/"): NO_ROUTE, ("ci", "/hook"): "a /hook", ("ci", "/admin"): NO_ROUTE}
+    site.finds(only_hook)
+    nice_id = site.api("GET", path)["niceId"]
+    targets = site.api("GET", f"{path}/targets")["targets"]
+    site.ingress("ci", {})
+    site.stage.settings(takeOver=[host], maxWeakened=max_weakened)
+
+    run = site.stage.pic("up")
+
+    catch_up(site)
+    site.finds(only_hook)
+    assert run.code == HELD, run
+    assert [(it["host"], it["verdict"]) for it in run.report["held"]] == [(host, "weakened")]
+    assert site.api("GET", path)["niceId"] == nice_id
+    assert site.api("GET", f"{path}/targets")["targets"] == targets
+
+    site.up()
+
+    site.finds({("ci", it): f"a {it}" for it in ("/", "/hook", "/admin")})
+    assert path == f"/resource/{site.id_of('ci')}"
+    assert site.stage.pic("up").is_idle
 
 
 def test_a_host_that_was_protected_by_hand_does_not_come_back_public(site):

@@ -150,14 +150,19 @@ def gets(site: Site, **answers: str) -> None:
     site.finds({(word, "/"): it for word, it in answers.items()})
 
 
-def by_hand(site: Site, word: str, service: str = "a", **fields: object) -> str:
-    """Make a host as the dashboard does, public unless the fields differ; return its path."""
+def by_hand(site: Site, word: str, service: str = "a", prefix: str = "", **fields: object) -> str:
+    """Make a host as the dashboard does, public unless the fields differ; return its path.
+
+    With a prefix, only the requests below it reach the Service.
+    """
     domain = next(it for it in site.real.rows("domains") if it["baseDomain"] == site.domain)
     body = {"name": "By hand", "http": True, "protocol": "tcp", "subdomain": word}
     body["domainId"] = domain["domainId"]
     path = f"/resource/{site.api('PUT', f'/org/{site.real.org}/resource', body)['resourceId']}"
     site.api("POST", path, {"sso": False, **fields})
     target = {"siteId": site.real.rows("sites")[0]["siteId"], "method": "http", "ip": "localhost"}
+    if prefix:
+        target |= {"path": prefix, "pathMatchType": "prefix"}
     site.api("PUT", f"{path}/target", {**target, "port": site.port_of(service)})
     return path
 
