@@ -29,6 +29,9 @@ config:
   # pic:tenants: one
   # pic:maxWeakened: 0
 
+  # A new host waits if pic cannot be sure of its protection. The default only warns.
+  pic:foreignProtection: hold
+
   # The kubeconfig context. Without it, pic uses the current context.
   # pic:context: prod-cluster
 

@@ -48,7 +48,7 @@ class BindResult:
     warning: Sequence[str] = ()
 
 
-def bind_stack(  # noqa: PLR0913 - the last three are optional
+def bind_stack(  # noqa: PLR0913 - the last four are optional
     root: Path,
     stack: str,
     overrides: Mapping[str, object],
@@ -56,6 +56,7 @@ def bind_stack(  # noqa: PLR0913 - the last three are optional
     ask: Ask = lambda _: "",
     *,
     is_asked: bool = False,
+    asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
 ) -> BindResult:
     """Write the stack file of a stack, and check its cluster.
@@ -67,6 +68,7 @@ def bind_stack(  # noqa: PLR0913 - the last three are optional
         environment: Selects the cluster, with KUBECONFIG.
         ask: Asks the user a question; an empty answer leaves it open.
         is_asked: A user answers the questions. Then no new stack is written that exposes nothing.
+        asked: The questions so far, to which `ask` adds. Flags may have left none to ask.
         next_verbs: What to suggest if the stack is ready.
 
     Raises:
@@ -106,6 +108,7 @@ def bind_stack(  # noqa: PLR0913 - the last three are optional
         ask,
         review=review,
         is_asked=is_asked,
+        asked=asked,
         next_verbs=next_verbs,
     )
     advice = [
@@ -162,7 +165,7 @@ def _target(
     return target.offer(given, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last four are optional
+def write_stack_file(  # noqa: PLR0913 - the last five are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -171,6 +174,7 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
     *,
     review: SetupResult | None = None,
     is_asked: bool = False,
+    asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
@@ -193,16 +197,18 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
     crds = list(_missing_crds(transport)) if settings.capabilities.objects else []
     with_tunnels = _with_chosen(settings, chosen)
     needed = () if found is None else tunnels.still_needed(found, with_tunnels)
-    lacks_target = bool(crds)
     is_asked = is_asked and not file.path.exists()
-    if is_asked and (lacks_target or needed or review.is_open):
+    if is_asked and (crds or needed or review.is_open):
         of_target = review.problems or review.unchecked
-        why = _no_target() if lacks_target else needed or of_target
+        why = _no_target() if crds else needed or of_target
         return _unwritten({**overrides, **chosen}, why)
     chosen.update(_register(transport, with_tunnels, ask, is_asked=is_asked))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
+        # A script or an existing stack may rely on the default, which only warns.
+        if is_asked and asked and settings.capabilities.hosts:
+            values.setdefault("foreignProtection", "hold")
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
     if crds:

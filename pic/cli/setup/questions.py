@@ -2,6 +2,7 @@
 
 import argparse
 import sys
+from dataclasses import dataclass, field
 
 from pic.cli import screen
 from pic.targets.base.setup import Ask, checked
@@ -23,6 +24,19 @@ def ask(options: argparse.Namespace, question: str) -> str:
     sys.stderr.write(screen.wrapped(question.rstrip(" "), sys.stderr) + " ")
     sys.stderr.flush()
     return sys.stdin.readline().strip()
+
+
+@dataclass
+class Interview:
+    """Asks like `ask`, and keeps the questions."""
+
+    options: argparse.Namespace
+    questions: list[str] = field(default_factory=list)
+
+    def __call__(self, question: str) -> str:
+        """Return the answer to a question."""
+        self.questions.append(question)
+        return ask(self.options, question)
 
 
 def is_yes(answer: str) -> bool:

@@ -5,7 +5,6 @@ import contextlib
 import shutil
 import sys
 from collections.abc import Iterable, Mapping
-from functools import partial
 from pathlib import Path
 
 from pic.backend import location
@@ -20,6 +19,7 @@ from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile, stacks
+from pic.targets.base.setup import Ask
 
 DEFAULT_STACK = "prod"
 NO_CLUSTER = (
@@ -51,6 +51,7 @@ def add(verbs: common.Verbs) -> None:
         " add pic.Exposure to your program.\n\n"
         "At a terminal, pic asks for what it cannot find out, and asks again after a bad answer."
         " It writes no new stack while an answer is missing that the stack needs to expose a host."
+        " A new stack for which pic has asked gets pic:foreignProtection: hold."
         " Without a terminal, pic uses only the flags. Pangolin's Integration API is the"
         " recommended target. Choose it with --pangolin-url and --pangolin-org. If PIHOLE_URL is"
         " set, and nothing names a Pangolin, the new stack only keeps records in Pi-hole.\n\n"
@@ -182,8 +183,8 @@ def _write_schedule(file: StackFile, forge: str, environment: Mapping[str, str])
 
 
 def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    root, stack, ask = file.root, file.stack, partial(questions.ask, options)
-    overrides = _overrides(options, file)
+    root, stack, ask = file.root, file.stack, questions.Interview(options)
+    overrides = _overrides(options, file, ask)
     is_schedule = options.only == single_workflows.SCHEDULE
     # The job of a schedule has a place for its state, so nobody is asked for one.
     url = backend.choose(root, options.backend, environment, (lambda _: "") if is_schedule else ask)
@@ -197,6 +198,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
             environment,
             ask,
             is_asked=questions.can_ask(options),
+            asked=ask.questions,
             next_verbs=() if is_schedule or is_clone else bind.NEXT_VERBS,
         )
     except ClusterError as error:
@@ -297,14 +299,14 @@ def _print(lines: Iterable[str]) -> None:
         print(screen.wrapped(line, sys.stdout), flush=True)
 
 
-def _overrides(options: argparse.Namespace, file: StackFile) -> dict[str, object]:
+def _overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -> dict[str, object]:
     """Return the settings that the flags give, and who uses the cluster."""
     stored = file.settings() if file.path.exists() else {}
     overrides = stack_config.overrides(options.config)
     overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
     if options.tenants:
         overrides["tenants"] = options.tenants
-    overrides.update(tenants.choose({**stored, **overrides}, partial(questions.ask, options)))
+    overrides.update(tenants.choose({**stored, **overrides}, ask))
     return overrides
 
 

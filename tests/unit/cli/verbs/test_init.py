@@ -153,6 +153,33 @@ def test_init_asks_a_user_at_a_terminal(
     assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
 
 
+ALL_ANSWERS = "--tenants many --register-namespace pic --config targets=pangolin --backend file://s"
+
+
+@pytest.mark.parametrize(
+    ("stdin", "flags", "written"),
+    [
+        (Keyboard, "", "hold"),
+        (Keyboard, "--tenants many", "hold"),
+        (Keyboard, "--config foreignProtection=warn", "warn"),
+        (Keyboard, "--config stackId=0a0a0a0a", None),
+        (Keyboard, "--quiet", None),
+        (Keyboard, ALL_ANSWERS, None),
+        (io.StringIO, "", None),
+    ],
+)
+def test_only_a_new_stack_for_which_init_asks_holds_foreign_protections(
+    monkeypatch, api, stdin, flags, written
+):
+    is_ready(api)
+
+    # The second run asks who uses the cluster, unless the file says so.
+    for keyboard, words in ((stdin(), flags.split()), (Keyboard(), [])):
+        init_at_terminal(monkeypatch, keyboard, *words)
+
+        assert StackFile(Path.cwd(), "prod").settings().get("foreignProtection") == written
+
+
 @pytest.mark.slow
 @pytest.mark.usefixtures("root")
 @pytest.mark.parametrize(
@@ -208,7 +235,7 @@ def test_init_takes_an_empty_answer_as_the_default(
 
     settings = StackFile(root, "prod").settings()
     assert (code, settings.pop("registerNamespace")) == (0, "kube-system")
-    assert settings.keys() == {"tunnelNamespaces", "clusterId", "stackId"}
+    assert settings.keys() == {"tunnelNamespaces", "clusterId", "stackId", "foreignProtection"}
 
 
 @pytest.mark.parametrize(
