@@ -9,9 +9,11 @@ class Approve:
 
     Attributes:
         digest: Names the change. Commas separate several digests.
+        for_all: Approves the same for every host with this cause; empty if there is only one.
     """
 
     digest: str
+    for_all: str = ""
 
 
 @frozen

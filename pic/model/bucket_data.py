@@ -143,6 +143,7 @@ def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
         filters=proxy.filters,
         public=" ".join(proxy.public),
         sources=" ".join(proxy.sources),
+        protected=" ".join(proxy.protected),
     )
 
 

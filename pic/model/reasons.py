@@ -560,6 +560,12 @@ class Reason(StrEnum):
         "Use a port that the policy allows, or ask the platform team to extend the policy.",
         Fate.DELETED,
     )
+    PROXY_LOGIN_LOST = _warning(
+        "ProxyLoginLost",
+        "A route has lost its login or its external check at the ingress controller or Gateway, and"
+        " Pangolin lets strangers in. pic status fails until this is settled.",
+        "Restore the login, add one in Pangolin, or approve the digest in the message.",
+    )
     PROTECTION_UNSUPPORTED = _warning(
         "ProtectionUnsupported",
         "The Ingress asks for protection that the target does not support, or that a port or a"

@@ -68,6 +68,7 @@ class ProxyEntry:
         filters: The same for address lists and unknown filters.
         public: A mark for each route that strangers reached, and each kind that pic could not list.
         sources: A mark for each route that has asked for the host, as long as it is served there.
+        protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
     """
 
     address: str
@@ -75,6 +76,7 @@ class ProxyEntry:
     filters: tuple[str, ...] = ()
     public: tuple[str, ...] = ()
     sources: tuple[str, ...] = ()
+    protected: tuple[str, ...] = ()
 
 
 @frozen
@@ -99,7 +101,7 @@ class HostEntry(HostOrPort):
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
-        shared: A token for each thing at its proxy that someone has approved (`guard.consent`).
+        shared: A token for each thing at its proxy that someone has approved.
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
         held: A mark for each kind of change that a limit holds, and `INFERRED` or `AWAITED`

@@ -267,6 +267,7 @@ def _proxy(value: Raw) -> ProxyEntry | None:
         tuple(map(text, sequence(value.get("filters"), "filters"))),
         tuple(text(value.get("public")).split()),
         tuple(text(value.get("sources")).split()),
+        tuple(text(value.get("protected")).split()),
     )
 
 

@@ -147,7 +147,13 @@ def test_a_run_replaces_nothing_and_its_register_asks_for_no_more(
             assert inputs.items() <= declared[host].items(), host
     register = [it["object"] for it in engine.declared.register]
     if not missed_lists(world):
-        assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
+        replaced = register_values(world.recorded["objects"]["ConfigMap"]) - register_values(
+            register
+        )
+        # An approval gets a form that does not name its route.
+        assert {path[-1] for path, _ in replaced} <= {"shared"}
     world.serve("ConfigMap", register)
     after = diff()
     assert (blocked(after), after["held"]) == (missed_lists(world), before["held"])
+    assert unapproved(after) == unapproved(before)
+    assert not [it for it in after["notices"] if label(it["host"] or "") == "approved-plugin"]

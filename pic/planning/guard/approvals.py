@@ -58,13 +58,21 @@ class Approvals:
         return approved
 
     def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the warnings about shared hosts that are approved, each by its own digest.
+        """Return the warnings about a host's proxy that are approved, alone or for all hosts.
 
-        Such a warning says that a host already exposes other routes of its proxy. An approval only
-        ends the warning. The digest that release 0.2 printed counts too.
+        Such a warning says what visitors reach already, so an approval only ends the warning. The
+        digests that earlier releases printed count too.
         """
-        digests = self._digests
-        return [it for it in warnings if self._use(digests.of(it), digests.earlier_warning(it))]
+        if not self._given:
+            return []
+        digests, approved = self._digests, []
+        for digest, of_one_cause in digests.for_all(warnings).items():
+            if self._use(digest):
+                approved += of_one_cause
+        for it in warnings:
+            if self._use(digests.of(it), *digests.earlier(it), digests.earlier_warning(it)):
+                approved.append(it)
+        return approved
 
     def of_first_release(
         self, changes: Sequence[GuardedChange], desired: Desired

@@ -6,9 +6,10 @@ subject's entry in the register. An approval raises that serial, so a digest wor
 nothing of another host, and nothing that the review of a pull request cannot know.
 """
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import replace
 
-from pic.model.notices import digest_of
+from pic.model.notices import digest_of, digest_of_all
 from pic.model.plan import Resource
 from pic.model.register import HostEntry, RecordEntry, Register
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, Subject
@@ -66,20 +67,32 @@ class Digests:
             result = [subject.namespace, _removed_object(subject)]
         else:
             result = [change.difference, self._result(subject)]
+        if change.cause:
+            result.append(change.tokens)
         entry = self._entry(subject)
         return digest_of(
             *self._stack, subject.id, change.verdict, result, entry.serial, entry.since
         )
 
-    def earlier(self, change: GuardedChange) -> tuple[str, str]:
-        """Return the digests that release 0.2 and the releases before it gave a held change.
+    def for_all(self, warnings: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
+        """Return the warnings of each cause that several hosts share, by one digest for all."""
+        by_cause: dict[str, list[GuardedChange]] = {}
+        for warning in warnings:
+            by_cause.setdefault(warning.cause, []).append(warning)
+        return {digest_of_all(map(self.of, it)): it for it in by_cause.values() if len(it) > 1}
+
+    def earlier(self, change: GuardedChange) -> tuple[str, str, str]:
+        """Return the digests that the releases 0.3, 0.2 and those before gave a change.
 
         They stay valid after an upgrade. They hash other words for the old and the new value:
         `legacy_difference` in release 0.2, and `older_difference`, if there is one, before that.
+        Release 0.3 differs only for a change at a proxy.
         """
         entry = change.subject.entry
         subject = *self._stack, change.subject.id, change.verdict
+        difference = change.legacy_difference if change.cause else change.difference
         return (
+            self.of(replace(change, difference=difference, cause="")),
             digest_of(*subject, *change.legacy_difference, entry.serial, entry.since),
             digest_of(
                 *subject,
@@ -92,7 +105,7 @@ class Digests:
     def earlier_warning(self, warning: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
         # The new value of such a warning lists the routes that the host exposes at its proxy.
-        exposed_routes = warning.difference[1].split(", ")
+        exposed_routes = warning.legacy_difference[1].split(", ")
         return digest_of(*self._stack, warning.subject.id, warning.verdict, *exposed_routes)
 
     def _entry(self, subject: Subject) -> Entry:

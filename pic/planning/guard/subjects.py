@@ -328,6 +328,7 @@ class GuardedChange:
         foreign_locks: The locks that would come from the Secret of another namespace.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change at a proxy, what the register notes once the change is approved.
+        cause: The routes and filters behind a change at a proxy. Many hosts may share them.
         meanwhile: As in `Held`, like `is_withheld` and `opens`.
     """
 
@@ -344,6 +345,7 @@ class GuardedChange:
     foreign_locks: frozenset[Part] = frozenset()
     passes_in_time: bool = False
     tokens: tuple[str, ...] = ()
+    cause: str = ""
     meanwhile: str = ""
     is_withheld: bool = False
     opens: bool = False

@@ -41,6 +41,7 @@ _UNVERSIONED = (
     "last_move",
     "held",
     "proxy",
+    "shared",
     "login_by_default",
 )
 # Returns the fields of an entry whose change raises its serial.

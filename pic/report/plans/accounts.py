@@ -179,7 +179,8 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
                 "reason": stop.reason or None,
                 "message": stop.message,
             }
-    for notice in (it for it in plan.notices if it.reason is Reason.SHARED_UNAPPROVED):
+    unapproved = (Reason.SHARED_UNAPPROVED, Reason.PROXY_LOGIN_LOST)
+    for notice in (it for it in plan.notices if it.reason in unapproved):
         yield {
             "state": SHARED,
             "host": notice.host,

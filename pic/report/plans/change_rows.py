@@ -171,6 +171,11 @@ def _hosts(review: Review) -> Iterator[Row]:
             why = (*row.why, review.remarks.get(change.host, ""))
             row = replace(row, effect=_opening(change.after), why=why)
         yield row
+    for it in review.lost_logins:
+        after, why = AccessLevel.PUBLIC, (it.message,)
+        yield Row(
+            it.host or "", it.about.namespace, Effect.PUBLIC, "login at the proxy", after, why
+        )
     for entry in review.changes.collected:
         yield Row(entry.host, entry.namespace, Effect.DELETED, why=(tables.collected(entry),))
 

@@ -3,8 +3,9 @@
 from collections.abc import Iterable
 
 from pic.core.frozen import frozen
-from pic.core.remedies import offered
+from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason
+from pic.report.layout import groups
 
 
 @frozen
@@ -24,13 +25,21 @@ class Offer:
 def offers_of(notices: Iterable[Notice]) -> list[Offer]:
     """Return an offer for each digest, in the order of the notices."""
     found: dict[str, Offer] = {}
+    hosts_by_digest: dict[str, list[str]] = {}
     for notice in notices:
-        if digest := offered(notice.remedy):
-            found.setdefault(digest, Offer(digest, _what(notice), notice.about.namespace))
+        if isinstance(remedy := notice.remedy, Approve):
+            offer = Offer(remedy.digest, _what(notice), notice.about.namespace)
+            found.setdefault(remedy.digest, offer)
+            if remedy.for_all:
+                hosts_by_digest.setdefault(remedy.for_all, []).append(notice.host or "")
+    for digest, hosts in hosts_by_digest.items():
+        found[digest] = Offer(digest, f"the same at all of {groups.listed(hosts)}")
     return list(found.values())
 
 
 def _what(notice: Notice) -> str:
     if notice.reason is Reason.HOST_CONFLICT:
         return f"the request of {notice.about.namespace} for {notice.host}"
+    if notice.reason is Reason.PROXY_LOGIN_LOST:
+        return f"that {notice.host} has lost its proxy's login"
     return f"what {notice.host} already exposes through its proxy"

@@ -106,6 +106,11 @@ class Review:
         """The hosts that lose protection, sorted by name."""
         return sorted((it for it in self.hosts if it.lost), key=lambda it: it.host)
 
+    @property
+    def lost_logins(self) -> list[Notice]:
+        """The warnings about hosts that lose their proxy's login, which no deployment does."""
+        return [it for it in self.notices if it.reason is Reason.PROXY_LOGIN_LOST]
+
     def remarks_besides(self, shown: Iterable[Notice]) -> dict[str, str]:
         """Return the remarks on hosts that open, except for hosts whose warning is shown anyway."""
         hosts = {it.host for it in self.openings} - _remarks(shown).keys()
@@ -123,7 +128,8 @@ class Review:
         # On a cluster, a held change may be older than the branch. Between two commits it is not.
         if self.offline and (self.changes.held or self.changes_settings):
             return True
-        return bool(self.changes or self.outside or self.unrendered or self.perhaps_removed)
+        past_pic = self.outside or self.lost_logins
+        return bool(self.changes or past_pic or self.unrendered or self.perhaps_removed)
 
     @property
     def has_records(self) -> bool:
@@ -241,6 +247,7 @@ def as_json(review: Review) -> Json:
     - `offline`, `caveat`: Present with --offline, where each digest is empty.
     - `unread`: The targets that pic could not read, if any. A count that depends on one is null.
     - `counts.register`: How many ConfigMaps of the register pic would write.
+    - `counts.lostLogins`: How many hosts lose their proxy's login, if any. `notices` names them.
     - `held`: One entry for each held change.
         - `host`: The host, or a DNS record such as `app.example.com/A`.
         - `namespace`: The namespace that owns the host.
@@ -367,6 +374,7 @@ def _json_counts(review: Review) -> Mapping[str, int | None]:
         "weakened": len(review.losses),
         "outside": len(review.outside),
         **({"unrendered": len(review.unrendered)} if review.unrendered else {}),
+        **({"lostLogins": len(review.lost_logins)} if review.lost_logins else {}),
         "removed": len(changes.removed),
         "moved": len(changes.moved),
         "created": len(changes.created),

@@ -6,13 +6,11 @@ same. The register remembers the filters of the old proxy, since the settings ma
 
 from pic.model.notices import Verdict, digest_of
 from pic.model.plan import Resource
-from pic.model.proxies import FilterKind
 from pic.model.register import ProxyEntry
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
-from pic.planning.ownership import moves
 
 
 def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
@@ -20,8 +18,7 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
 
     It keeps the filters of `before`, if that entry is for the same proxy.
     """
-    checks = (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
-    logins = {it.filter.name for it in virtual_host.filters if it.filter.kind in checks}
+    logins = {it.filter.name for it in virtual_host.filters if it.is_check}
     # A plugin that the settings list as `trusted` counts too, since it may be a login.
     others = {it.filter.name for it in virtual_host.filters if it.may_protect} - logins
     if before and before.address == virtual_host.proxy.address:
@@ -37,7 +34,7 @@ def change(
 
     The host may go to another proxy or straight to its backends. A lost login always counts, and
     another lost filter only if Pangolin lets strangers in. There is no widening if the host is held
-    anyway or moves to new owners.
+    anyway.
     """
     # `passed` gives the address of a proxy, and the logins and other filters that visitors pass
     # there. `before` has those for the old proxy, and `after` for the new one.
@@ -50,12 +47,12 @@ def change(
                 live_virtual_host, [it.about for it in planned.owners]
             )
         before = passed(live_virtual_host, before)
-    if before is None or planned.held or moves.changes_owners(host.entry, planned):
+    if before is None or planned.held:
         return None
     after = passed(virtual_host) if virtual_host else ProxyEntry("")
     if after.address == before.address:
         return None
-    lost = set(before.logins) - set(after.logins)
+    lost = set(before.logins).difference(after.logins, after.filters)
     if strangers.can_enter(effective_access.after(planned, host.current)):
         lost |= set(before.filters) - set(after.filters)
     if not lost:

@@ -1,23 +1,27 @@
 """Finds the routes that a proxy would expose at a public host, and that need an approval.
 
-That is each route that has not opted in, or that `pic:hostPolicy` does not allow. Each gets a
-token, which the register keeps once someone has approved it.
+That is each route that has not opted in, or that `pic:hostPolicy` does not allow.
 """
 
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 from functools import cache
 
 from pic.core import wording
+from pic.model import reach
 from pic.model.ingress import UNLISTED
+from pic.model.notices import Reason, Ref
 from pic.model.policy import AccessPolicy, declared
+from pic.model.reach import PathRoute
 from pic.model.widening import widenings
+from pic.planning.guard.proxies.unapproved import ExposedItem, approval_tokens
+from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import ServedObject, VirtualHost, token_for
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.sources import annotations
+from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.planning.sources.selection import policy_refusal
 from pic.settings.kinds import optional_kinds
 
 # The token for the routes of the namespaces that pic does not read.
@@ -36,54 +40,53 @@ class OptIns:
         # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
         forbidden = {it.kind for it in request.snapshot.all_unreadable if it.name == UNLISTED}
         self.unlisted = sorted(forbidden & {it.name for it in optional_kinds(request.settings)})
-        # These are cached because a route without a host is checked again for every host.
-        self._options, self._token = cache(_options), cache(_token)
+        # This is cached because a route without a host is checked again for every host.
+        self._options = cache(_options)
 
     def missing(
         self,
         virtual_host: VirtualHost,
         policy: AccessPolicy,
+        sources: Collection[Ref],
         owners: Collection[str],
-        former: Collection[str],
-    ) -> Iterator[tuple[str, str]]:
-        """Yield an approval token and a description for each served route that needs an approval.
+        on_their_own: Collection[str],
+    ) -> Iterator[ExposedItem]:
+        """Yield each served route that needs an approval.
 
         A route needs one if it has not opted in to being exposed, or if it is of a namespace that
         neither owns the host nor may use it by `pic:hostPolicy`. A mere redirect exposes nothing.
-        If `pic:namespaces` hides namespaces from pic, one more token stands for all their routes.
+        If `pic:namespaces` hides namespaces from pic, one more value stands for all their routes.
 
         Args:
             virtual_host: The routes that the proxy serves at the host.
             policy: Whom Pangolin lets into the host.
+            sources: The objects that ask for the host, and so need no approval.
             owners: The namespaces that own the host.
-            former: The hashes (`mark`) of the routes that opted in earlier, and no longer do.
+            on_their_own: The `mark` of each route that its namespace does not opt in for.
         """
         for served in virtual_host.served:
-            has_withdrawn = served.mark in former
-            is_owner = served.about.namespace in owners and not has_withdrawn
-            if _only_redirects(served):
+            if served.about in sources or _only_redirects(served):
                 continue
+            is_owner = served.about.namespace in owners and served.mark not in on_their_own
             if not self._opts_in(served, virtual_host.proxy, policy, is_owner=is_owner):
-                yield self._token(served), served.shown
+                yield _exposed(served, policy, served.shown)
             elif served.about.namespace not in owners and self._is_forbidden(
                 served, virtual_host.host
             ):
                 # The route has opted in, but the platform team has not given it this host.
                 refusal = f"which {wording.setting('hostPolicy')} does not allow"
-                yield self._token(served), f"{served.shown}, {refusal}"
+                yield _exposed(served, policy, f"{served.shown}, {refusal}")
         if self._settings.namespaces:
-            yield (
-                _ROUTES_OF_UNREAD_NAMESPACES,
-                f"any route for it outside {wording.setting('namespaces')}, which pic does not"
-                " read",
-            )
+            setting = wording.setting("namespaces")
+            words = f"any route for it outside {setting}, which pic does not read"
+            yield ExposedItem.of_unread(_ROUTES_OF_UNREAD_NAMESPACES, words)
 
     def _is_forbidden(self, served: ServedObject, host: str) -> bool:
         """Say whether `pic:hostPolicy` denies a host to the namespace of a served object."""
         # A default backend asks for no host, so the policy says nothing about it.
         if all(it.is_default for it in served.routes):
             return False
-        return policy_refusal(host, served.about.namespace, self._settings) is not None
+        return selection.policy_refusal(host, served.about.namespace, self._settings) is not None
 
     def _opts_in(
         self, served: ServedObject, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
@@ -137,11 +140,37 @@ def _options(route: ProxyRoute) -> IngressOptions:
     return annotations.read(written, route.source.labels if route.source else {})
 
 
-def _token(served: ServedObject) -> str:
-    """Return the token that the register keeps once a served object is approved.
+def _exposed(served: ServedObject, policy: AccessPolicy, words: str) -> ExposedItem:
+    """Return a served object as something to approve, with its paths and its annotations of pic.
 
-    It hashes the object's paths and its annotations of pic, so the approval ends when they change.
+    An approval that was given while the host kept strangers out does not cover them.
     """
-    written = served.routes[0].annotations
-    pic_annotations = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
-    return token_for(served.about, *sorted(served.paths), *sorted(pic_annotations))
+    written = served.routes[0].annotations.items()
+    annotated = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
+    approvals = approval_tokens(served.routes, *annotated)
+    if strangers.can_enter(policy):
+        approvals |= approval_tokens(served.routes, *annotated, "strangers")
+    token = token_for(served.about, *sorted(served.paths), *annotated)
+    return ExposedItem(token, approvals, served.about.title, words)
+
+
+def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
+    """Return the `mark` of each served object that has paths beyond those of a host's sources.
+
+    A rule of an Ingress without `http` stands for the whole host. A default backend opts nothing
+    in, and the solver of a certificate challenge exposes nothing.
+    """
+    opted_in = []
+    for served in virtual_host.served:
+        for route in served.routes:
+            if served.about in sources and not route.is_default:
+                opted_in += [PathRoute(replace(it, conditional=False)) for it in route.rule.paths]
+    beyond = set()
+    for served in virtual_host.served:
+        source = served.routes[0].source
+        if source and selection.ignored(source) is Reason.SOLVER_IGNORED:
+            continue
+        own = [PathRoute(it) for route in served.routes for it in route.rule.paths]
+        if reach.gained(opted_in, own):
+            beyond.add(served.mark)
+    return beyond

@@ -1,17 +1,14 @@
 """Guards the hosts whose backend is a proxy, which serves every route of a host.
 
-An unapproved route or an unknown filter holds a host before strangers can reach it. Once they can,
-the proxy serves each change at once, and pic mostly warns. It blocks a host only for an address
-list, or for an unknown filter on a new route of the host's owner.
+An unapproved route, an unknown filter or a lost login holds a host before strangers can reach it.
+Once they can, the proxy serves each change at once, and pic mostly warns. It blocks a host only for
+an address list, for an unknown filter on a new route of the host's owner, and for a lost login.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.core import wording
-from pic.core.frozen import frozen
-from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
@@ -20,7 +17,10 @@ from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import Hold, PlanBuilder
-from pic.planning.guard.proxies import bypasses, opt_ins
+from pic.planning.guard.proxies import bypasses, lost_logins, opt_ins
+from pic.planning.guard.proxies.lost_logins import ProxyLogins
+from pic.planning.guard.proxies.offers import ProxyOffers
+from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, still_approved
 from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import exposure, strangers
@@ -30,48 +30,6 @@ from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import Withheld
 from pic.settings.parse import ForeignProtection
-
-
-@frozen
-class _Unapproved:
-    """The routes and filters that a host exposes without an approval.
-
-    Attributes:
-        routes: A description of each route that has not opted in, by approval token.
-        unknown: The unknown filters that strangers can reach.
-        on_new_routes: The unknown filters whose route was not public in the last run.
-        owners: The namespaces that own the host.
-    """
-
-    virtual_host: VirtualHost
-    routes: Mapping[str, str]
-    unknown: Sequence[RouteFilter]
-    on_new_routes: Sequence[RouteFilter]
-    owners: Collection[str]
-
-    @property
-    def tokens(self) -> tuple[str, ...]:
-        """The approval tokens of all routes and unknown filters."""
-        return tuple(dict.fromkeys((*self.routes, *(it.token for it in self.unknown))))
-
-    @property
-    def blocks(self) -> bool:
-        """Whether pic must block the host, since an owner's new route has an unknown filter."""
-        # Another namespace must not be able to close the host in this way.
-        return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
-
-    def in_words(self, exposes: str) -> str:
-        """Return sentences that name the unapproved routes and the unknown filters.
-
-        `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
-        """
-        sentences = []
-        if self.unknown:
-            sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
-        if self.routes:
-            routes = " and ".join(self.routes.values())
-            sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
-        return ". ".join(sentences)
 
 
 class SharedHostGuard:
@@ -91,6 +49,9 @@ class SharedHostGuard:
         self._sources_by_host = desired.behind_proxy
         self.changes: list[GuardedChange] = []
         self.offers: list[GuardedChange] = []
+        # The hosts that are blocked until the loss of their proxy's login is approved.
+        self._without_login: set[str] = set()
+        self._is_strict = request.settings.foreign_protection is ForeignProtection.HOLD
         for planned in hosts.planned.values():
             self._judge(planned)
 
@@ -102,65 +63,70 @@ class SharedHostGuard:
     def _judge(self, planned: Resource) -> None:
         """Add to `changes` or `offers` whatever a planned host needs approved at its proxy.
 
-        A change is held until it is approved, while an offer only causes a warning. Two things need
-        an approval: a new backend that bypasses the filters of the old proxy, and the routes and
-        unknown filters that the planned proxy would expose.
+        A change is held until it is approved, while an offer only causes a warning. Three things
+        need an approval: a new backend that bypasses the filters of the old proxy, a lost login,
+        and the routes and unknown filters that the planned proxy would expose.
         """
-        # `approved` has the tokens in the register.
-        approved = self._approved(planned)
         # This is any earlier form of the host, even one that is being deleted or taken over.
         former_host = self._hosts.with_history(planned)
         bypass = bypasses.change(former_host, planned, self._virtual_hosts) if former_host else None
-        if bypass and not approved.issuperset(bypass.tokens):
+        if bypass and not self._approved(planned).issuperset(bypass.tokens):
             self.changes.append(bypass)
         if not (virtual_host := self._virtual_hosts.at(planned)):
             return
         # This is None unless the host is live or in the register.
         known_host = self._hosts.known.get(planned.host)
-        unapproved = self._unapproved(planned, virtual_host, approved)
         if (
             known_host
             and self._is_live_behind(known_host, virtual_host)
             and not moves.changes_owners(known_host.entry, planned)
         ):
-            self._judge_live(known_host, planned, unapproved)
+            self._judge_live(known_host, planned, virtual_host)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
         elif self._request.snapshot.shows_what_is_new:
-            new_host = HostSubject(
-                planned.host, HostEntry(planned.host, *planned.key), None, planned
+            unapproved = self._unapproved_as_new(
+                planned, virtual_host, doubts_kinds=self._is_strict
             )
-            if self._request.settings.foreign_protection is ForeignProtection.HOLD:
-                unapproved = replace(
-                    unapproved,
-                    routes={**unapproved.routes, **self._approval_for_unlistable(planned)},
-                )
-            if unapproved.tokens:
-                # Digests contain this noun, so keep it, even for a proxy of both kinds.
+            if unapproved.items:
+                entry = HostEntry(planned.host, *planned.key)
+                host = known_host or HostSubject(planned.host, entry, None, planned)
                 noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-                while_held = f"away from the {noun}"
-                self.changes.append(_change(known_host or new_host, while_held, unapproved))
+                self.changes.append(unapproved.change(host, f"away from the {noun}"))
+            logins = self._logins(planned, virtual_host)
+            if former_host and logins.lost:
+                self.changes.append(logins.change(former_host))
+                # While its move is held, a live host already leads to the routes of the new owners.
+                self._without_login.add(planned.host)
 
-    def _judge_live(self, host: HostSubject, planned: Resource, unapproved: _Unapproved) -> None:
+    def _judge_live(self, host: HostSubject, planned: Resource, virtual_host: VirtualHost) -> None:
         """Hold, block or only warn about a host that is live behind its proxy already.
 
-        The host's access is held if it would let strangers reach a filter that pic does not know,
-        or has no permission to list. The host is blocked if an owner's new route has an unknown
-        filter, and the target can block. Anything else is reachable already, so it becomes an
+        A host that loses its block or its login in Pangolin counts as new, and keeps its access
+        while something at the proxy needs an approval. Anything else is reachable already. It
+        blocks the host if the owner's route has caused it and the target can block, or becomes an
         offer, which only warns.
         """
-        unlistable = (
-            self._approval_for_unlistable(planned)
-            if self._opens_past_remembered_filter(host, planned)
-            else {}
-        )
-        if unlistable or _would_open(host, unapproved):
-            unapproved = replace(unapproved, routes={**unapproved.routes, **unlistable})
-            change = _change(host, "as closed as it is", unapproved)
-            self.changes.append(replace(change, parts=frozenset(Part)))
-        elif unapproved.blocks and self._request.snapshot.schema.protection:
-            self.changes.append(_change(host, "blocked", unapproved))
-        elif unapproved.tokens:
-            self.offers.append(_change(host, "", unapproved))
+        can_block = self._request.snapshot.schema.protection
+        unapproved = self._unapproved(planned, virtual_host, self._approved(planned))
+        logins = self._logins(planned, virtual_host)
+        if _opens(host.approved, self._policy(planned)) or _would_open(host, unapproved):
+            # A filter that the register remembers may be a list that pic can no longer see.
+            doubts_kinds = self._is_strict or bool(host.entry.proxy and host.entry.proxy.filters)
+            unapproved = self._unapproved_as_new(planned, virtual_host, doubts_kinds=doubts_kinds)
+            found = [unapproved.change(host, "as closed as it is")] if unapproved.items else []
+            found += [logins.change(host)] if logins.lost else []
+            self.changes += [replace(it, parts=frozenset(Part)) for it in found]
+            return
+        if unapproved.blocks and can_block:
+            self.changes.append(unapproved.change(host, "blocked"))
+        elif unapproved.items and not planned.spec.http.block_access:
+            self.offers.append(unapproved.change(host, ""))
+        is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.lost)
+        if is_by_owner and self._is_strict and can_block:
+            self.changes.append(logins.change(host))
+            self._without_login.add(host.id)
+        elif logins.lost:
+            self.offers.append(logins.change(host))
 
     def _is_live_behind(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
         """Say whether a host is live, and its backend already is this virtual host's proxy."""
@@ -168,28 +134,31 @@ class SharedHostGuard:
         now = self._virtual_hosts.at(host.live) if host.live and not host.live.going else None
         return now is not None and now.proxy.address == virtual_host.proxy.address
 
-    def _opens_past_remembered_filter(self, host: HostSubject, planned: Resource) -> bool:
-        """Say whether a host newly opens to strangers, and its proxy had a filter before.
+    def _logins(self, resource: Resource, virtual_host: VirtualHost) -> ProxyLogins:
+        """Return the logins at a host's proxy, compared with those in the register.
 
-        The register remembers such filters. One of them may be an address list that pic can no
-        longer see. `host.approved` is the access that the host may have without a new approval.
+        They are judged under the access that the sources ask for, so a hold hides no loss.
         """
-        if not (host.entry.proxy and host.entry.proxy.filters):
-            return False
-        return strangers.can_enter(self._policy(planned)) and not strangers.can_enter(host.approved)
+        entry = self._request.memory.last_entry(resource.host)
+        policy = self._policy(self._hosts.planned.get(resource.host, resource))
+        before = entry.proxy if entry else None
+        return lost_logins.compared(virtual_host, before, policy, self._opt_ins.unlisted)
 
-    def _approval_for_unlistable(self, resource: Resource) -> dict[str, str]:
-        """Return the approval that a host needs because pic may not list some kinds of objects.
+    def _unapproved_as_new(
+        self, resource: Resource, virtual_host: VirtualHost, *, doubts_kinds: bool
+    ) -> Unapproved:
+        """Return what needs an approval before visitors get to a host.
 
-        Those kinds, such as Middlewares, may hide routes or filters. The result maps one approval
-        token to its description. It is empty if pic may list everything, or if the token is
-        approved.
+        With `doubts_kinds`, that includes the kinds that pic may not list, such as Middlewares,
+        since they may hide routes or filters.
         """
-        kinds = self._opt_ins.unlisted
+        approved, kinds = self._approved(resource), self._opt_ins.unlisted
+        unapproved = self._unapproved(resource, virtual_host, approved, is_new=True)
         token = "+".join(("unlisted", *kinds))
-        if not kinds or token in self._approved(resource):
-            return {}
-        return {token: f"whatever pic cannot see while it may not list {', '.join(kinds)}"}
+        if not (doubts_kinds and kinds) or token in approved:
+            return unapproved
+        words = f"whatever pic cannot see while it may not list {', '.join(kinds)}"
+        return replace(unapproved, routes=[*unapproved.routes, ExposedItem.of_unread(token, words)])
 
     def _entry(self, resource: Resource) -> HostEntry | None:
         """Return a host's entry in the register; None if it is gone or belongs to other owners."""
@@ -201,10 +170,13 @@ class SharedHostGuard:
     def _approved(self, resource: Resource) -> set[str]:
         """Return the tokens of the routes and filters that were approved for a host.
 
-        The register keeps them in `shared`, so that nobody is asked twice.
+        The register keeps them in `shared`, so that nobody is asked twice, even if the host
+        returns.
         """
-        entry = self._entry(resource)
-        return set(entry.shared) if entry else set()
+        entry = self._request.memory.entry(resource.host)
+        if entry is None or moves.changes_owners(entry, resource):
+            return set()
+        return set(entry.shared)
 
     def _policy(self, resource: Resource) -> AccessPolicy:
         """Return whom Pangolin will let into a host once the resource is deployed."""
@@ -219,30 +191,35 @@ class SharedHostGuard:
         return self._sources_by_host.get(resource.host, ())
 
     def _unapproved(
-        self, resource: Resource, virtual_host: VirtualHost, approved: Collection[str]
-    ) -> _Unapproved:
+        self,
+        resource: Resource,
+        virtual_host: VirtualHost,
+        approved: set[str],
+        *,
+        is_new: bool = False,
+    ) -> Unapproved:
         """Return the routes and unknown filters at a host's proxy that still need an approval.
 
-        `approved` has the tokens of what is approved already. The host's own sources need none,
-        since they ask for the host.
+        `approved` has the tokens of what is approved already. The owner's further routes need no
+        approval, unless the host `is_new` and they have more paths than its sources.
         """
         entry, policy = self._entry(resource), self._policy(resource)
         # This is what pic saw at the proxy in the last run, including the sources of that time.
         before = entry.proxy if entry else None
         owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
         sources = set(self._sources(resource))
-        without_sources = replace(
-            virtual_host, served=[it for it in virtual_host.served if it.about not in sources]
-        )
-        not_opted_in = self._opt_ins.missing(
-            without_sources, policy, owners, before.sources if before else ()
-        )
-        routes = {token: words for token, words in not_opted_in if token not in approved}
-        unknown = [it for it in virtual_host.unknown(policy) if it.token not in approved]
+        # A former source has withdrawn its opt-in.
+        on_their_own = set(before.sources if before else ())
+        if is_new:
+            on_their_own |= opt_ins.beyond_sources(virtual_host, sources)
+        missing = self._opt_ins.missing(virtual_host, policy, sources, owners, on_their_own)
+        routes = [it for it in missing if not it.is_approved(approved)]
+        unknown = virtual_host.unknown(policy)
+        unknown = [it for it in unknown if not ExposedItem.of_filter(it).is_approved(approved)]
         on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
-        return _Unapproved(virtual_host, routes, unknown, on_new_routes, owners)
+        return Unapproved(virtual_host, routes, unknown, on_new_routes, owners)
 
-    def settle(self, builder: PlanBuilder, approved_changes: Iterable[GuardedChange]) -> None:
+    def settle(self, builder: PlanBuilder, approved_changes: Sequence[GuardedChange]) -> None:
         """Record the approvals in the planned resources, and block the hosts that must be blocked.
 
         A resource carries its approval tokens in `shared`, from where they go to the register. They
@@ -252,6 +229,8 @@ class SharedHostGuard:
         tokens: dict[str, set[str]] = defaultdict(set)
         for change in approved_changes:
             tokens[change.subject.id].update(change.tokens)
+        approved_ids = set(map(id, approved_changes))
+        self.offers = [it for it in self.offers if id(it) not in approved_ids]
         held_for_sharing = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
@@ -262,8 +241,18 @@ class SharedHostGuard:
                 approved |= tokens[host]
             if virtual_host := self._virtual_hosts.at(resource):
                 unapproved = self._unapproved(resource, virtual_host, approved)
-                builder.resources[host] = self._with_proxy_entry(resource, unapproved, approved)
+                logins = self._logins(resource, virtual_host)
+                is_login_lost = bool(logins.lost) and logins.token not in approved
+                builder.resources[host] = replace(
+                    resource,
+                    shared=self._shared(resource, virtual_host, approved),
+                    proxy=logins.added_to(
+                        self._proxy_entry(resource, unapproved), is_login_lost=is_login_lost
+                    ),
+                )
                 self._block(builder, unapproved, is_reported=host in held_for_sharing)
+                if is_login_lost and host in self._without_login:
+                    self._withhold(builder, resource)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
@@ -281,21 +270,26 @@ class SharedHostGuard:
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
-    def _with_proxy_entry(
-        self, resource: Resource, unapproved: _Unapproved, approved: set[str]
-    ) -> Resource:
-        """Return a resource with the approvals, routes and filters that the register must keep.
+    def _shared(
+        self, resource: Resource, virtual_host: VirtualHost, approved: set[str]
+    ) -> tuple[str, ...]:
+        """Return the approval tokens that the register must keep for a host."""
+        if not approved:
+            return ()
+        present = self._unapproved(resource, virtual_host, set(), is_new=True).items
+        # Pangolin may keep strangers away from a filter for now.
+        present += map(ExposedItem.of_filter, virtual_host.unknown(OPEN))
+        return tuple(sorted(still_approved(approved, present, is_held=resource.held)))
 
-        `shared` gets the approval tokens. `proxy` gets the filters that visitors pass, the routes
-        that strangers can reach (`public`), and the routes that have claimed the host (`sources`).
-        A route is stored as a short hash, its *mark*.
+    def _proxy_entry(self, resource: Resource, unapproved: Unapproved) -> ProxyEntry:
+        """Return the routes and filters that the register must keep for a host.
+
+        Those are the filters that visitors pass, the routes that strangers can reach (`public`),
+        and the routes that have claimed the host (`sources`). A route is stored as a short hash,
+        its *mark*.
         """
         virtual_host, entry = unapproved.virtual_host, self._entry(resource)
         before = entry.proxy if entry else None
-        # Drop the approvals of what is gone. A held host may still need them for its next proxy.
-        if approved and not resource.held:
-            present = self._unapproved(resource, virtual_host, ()).tokens
-            approved = approved & {*present, *(it.token for it in virtual_host.unknown(OPEN))}
         # A new route with an unapproved filter must still count as new in the next run.
         waiting = {it.route.about for it in unapproved.on_new_routes}
         public = {it.mark for it in virtual_host.served if it.about not in waiting}
@@ -308,14 +302,13 @@ class SharedHostGuard:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
         # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
-        proxy = replace(
+        return replace(
             bypasses.passed(virtual_host, before if keeps_filters else None),
             public=tuple(sorted(public)) if strangers.can_enter(self._policy(resource)) else (),
             sources=tuple(sorted(sources)),
         )
-        return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
-    def _block(self, builder: PlanBuilder, unapproved: _Unapproved, *, is_reported: bool) -> None:
+    def _block(self, builder: PlanBuilder, unapproved: Unapproved, *, is_reported: bool) -> None:
         """Block a planned host for a bypassed address list or a new route's unknown filter.
 
         An address list is bypassed if strangers would pass it with the tunnel's local address.
@@ -331,13 +324,24 @@ class SharedHostGuard:
             self._notices.put(exposure.list_notice(virtual_host, lists, about, "is blocked"))
             builder.resources[host] = exposure.blocked(resource)
         elif unapproved.blocks:
-            # The register gets `policy`, without the block, so the block ends when its cause does.
-            blocked = exposure.blocked(resource)
-            builder.put(host, Hold(blocked, Withheld(blocked, policy)))
+            self._withhold(builder, resource)
             if not is_reported:
                 why = exposure.unknown_in_words(virtual_host, unapproved.on_new_routes)
                 message = f"{host} is blocked. {why}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
+
+    def _withhold(self, builder: PlanBuilder, resource: Resource) -> None:
+        """Block a host, but give the register its access, so the block ends when its cause does."""
+        blocked = exposure.blocked(builder.resources[resource.host])
+        policy, host = self._policy(resource), self._hosts.known.get(resource.host)
+        # A host whose move is held has its live form, and with it the block of the last run.
+        if (
+            host
+            and host.planned
+            and not (host.approved.blocked or host.planned.spec.policy.blocked)
+        ):
+            policy = replace(policy, blocked=False)
+        builder.put(resource.host, Hold(blocked, Withheld(blocked, policy)))
 
     def _about(self, resource: Resource) -> Ref:
         """Return the object to which a notice about a host is attached."""
@@ -350,30 +354,28 @@ class SharedHostGuard:
         `declared` has the resources that will be deployed. If a host has an *offer*, a change whose
         approval only ends this warning, the warning names its digest.
         """
-        offers = {it.subject.id: it for it in self.offers}
+        offers = ProxyOffers(self.offers, digests)
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
+            host, about = resource.host, self._about(resource)
+            if loss := offers.of(host, Verdict.WEAKENED):
+                text = f"{loss.reason}, and Pangolin lets strangers into {host}"
+                self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, loss))
+            offer = offers.of(host, Verdict.SHARED)
             # A host that has to stay at its old proxy has no offer, and still exposes its routes.
-            if resource.host not in offers and not resource.held:
+            if offer is None and not resource.held:
                 continue
-            unapproved = self._unapproved(resource, virtual_host, resource.shared)
-            if not unapproved.tokens:
+            unapproved = self._unapproved(resource, virtual_host, set(resource.shared))
+            if not unapproved.items:
                 continue
             reason = Reason.UNKNOWN_FILTER
             if unapproved.routes or unapproved.on_new_routes:
                 reason = Reason.SHARED_UNAPPROVED
-            message = (
-                f"{unapproved.in_words('also exposes')}. Visitors of {resource.host} get there"
-                " already, and nobody has approved that"
+            text = (
+                f"{unapproved.in_words('also exposes')}. Visitors of {host} get there already, and"
+                " nobody has approved that"
             )
-            remedy = None
-            if offer := offers.get(resource.host):
-                remedy = Approve(digests.of(offer))
-                message += f". To accept it, {wording.step(remedy)}"
-            else:
-                message += ". The host stays at this proxy until you approve its held change"
-            about = self._about(resource)
-            self._notices.put(Notice(reason, about, message, resource.host, remedy=remedy))
+            self._notices.put(offers.warning(reason, about, host, text, offer))
 
     def _unblocked(
         self, declared: Mapping[str, Resource]
@@ -398,18 +400,16 @@ class SharedHostGuard:
             self._notices.keep(served.about.key, ReachedThrough(text))
 
 
-def _change(host: HostSubject, while_held: str, unapproved: _Unapproved) -> GuardedChange:
-    """Return the change that exposes unapproved routes and unknown filters.
-
-    `while_held` describes the host until the approval, such as "blocked".
-    """
-    # This is the old and the new value. Digests contain these words, so never reword them.
-    difference = while_held, ", ".join(unapproved.tokens)
-    reason = unapproved.in_words("would also expose")
-    return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=unapproved.tokens)
+def _opens(before: AccessPolicy, after: AccessPolicy) -> bool:
+    """Say whether a host loses its block or its login, or newly lets strangers in."""
+    if after.blocked:
+        return False
+    if before.blocked or (before.has_login and not after.has_login):
+        return True
+    return strangers.can_enter(after) and not strangers.can_enter(before)
 
 
-def _would_open(host: HostSubject, unapproved: _Unapproved) -> bool:
+def _would_open(host: HostSubject, unapproved: Unapproved) -> bool:
     """Say whether the planned access lets strangers reach an unknown filter for the first time.
 
     It compares the unknown filters under the planned access with those under `host.approved`, the

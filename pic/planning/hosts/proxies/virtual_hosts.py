@@ -64,10 +64,9 @@ def mark_of(route: Ref) -> str:
 
 
 def token_for(route: Ref, *parts: str) -> str:
-    """Return the token by which the register remembers that `parts` of a route were approved.
+    """Return the token by which a digest names `parts` of a route, such as its paths or a filter.
 
-    It reads `apps/shop@hash` for an Ingress, and `HTTPRoute/apps/shop@hash` for an HTTPRoute. The
-    hash covers `parts`, such as paths or a filter's content, so the approval ends when they change.
+    It reads `apps/shop@hash` for an Ingress, and `HTTPRoute/apps/shop@hash` for an HTTPRoute.
     """
     kind = "" if route.kind == INGRESS else f"{route.kind}/"
     return f"{kind}{route}@{digest_of(*parts)[:8]}"
@@ -89,6 +88,11 @@ class RouteFilter:
     paths: tuple[PathMatch, ...]
     doubt: str = ""
     is_trusted: bool = False
+
+    @property
+    def is_check(self) -> bool:
+        """Whether the filter is a login or an external check."""
+        return self.filter.kind in (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
 
     @property
     def may_protect(self) -> bool:
@@ -248,7 +252,7 @@ class VirtualHosts:
         """
         routes = self._reachable(host, proxy)
         served_routes = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
-        served = _by_object(served_routes)
+        served = by_object(served_routes)
         served_objects = {it.about for it in served}
         unserved_routes = [it for it in routes if it.about not in served_objects]
         return VirtualHost(
@@ -405,7 +409,7 @@ class VirtualHosts:
                 continue
             if not any(_may_replace(it, route) for it in without_login):
                 sure.append(route)
-        for served in _by_object(sure):
+        for served in by_object(sure):
             yield served, sorted({name for it in served.routes for name in with_login[it]})
 
 
@@ -421,7 +425,7 @@ def _shortened(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 
 
-def _by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
+def by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
     """Group routes by the object that declares them, sorted by object."""
     grouped: dict[Ref, list[ProxyRoute]] = defaultdict(list)
     for route in routes:

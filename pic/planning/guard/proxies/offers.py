@@ -1,0 +1,40 @@
+"""Words the warnings about what visitors of a host reach already at its proxy."""
+
+from collections.abc import Sequence
+
+from pic.core import wording
+from pic.core.remedies import Approve
+from pic.model.notices import Notice, Reason, Ref, Verdict
+from pic.planning.guard.digests import Digests
+from pic.planning.guard.subjects import GuardedChange
+
+
+class ProxyOffers:
+    """The changes at proxies whose approval only ends a warning, and their digests."""
+
+    def __init__(self, offers: Sequence[GuardedChange], digests: Digests) -> None:
+        self._digests = digests
+        self._offers = {(it.subject.id, it.verdict): it for it in offers}
+        self._for_all = {
+            alike[0].cause: (digest, len(alike))
+            for digest, alike in digests.for_all(offers).items()
+        }
+
+    def of(self, host: str, verdict: Verdict) -> GuardedChange | None:
+        """Return the offer of a host for a lost login (`WEAKENED`) or for its routes (`SHARED`)."""
+        return self._offers.get((host, verdict))
+
+    def warning(
+        self, reason: Reason, about: Ref, host: str, message: str, offer: GuardedChange | None
+    ) -> Notice:
+        """Return a warning that begins with `message`, and ends with how to approve its offer."""
+        if offer is None:
+            message += ". The host stays at this proxy until you approve its held change"
+            return Notice(reason, about, message, host)
+        for_all, count = self._for_all.get(offer.cause, ("", 1))
+        remedy = Approve(self._digests.of(offer), for_all)
+        if for_all:
+            step = wording.step(Approve(for_all))
+            message += f". To accept it for all {count:,} hosts with this cause, {step}"
+        message += f". To accept it{' for this host' if for_all else ''}, {wording.step(remedy)}"
+        return Notice(reason, about, message, host, remedy=remedy)

@@ -1,0 +1,138 @@
+"""Defines what a host exposes at its proxy without an approval, and how long an approval lasts.
+
+An approval is for a path of a namespace at one host, and for a filter also for its content. It does
+not name the route, so it survives if the route is renamed or created again.
+"""
+
+from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Set as AbstractSet
+
+from pic.core.frozen import frozen
+from pic.model.notices import Verdict, digest_of
+from pic.model.policy import OPEN
+from pic.planning.guard.subjects import GuardedChange, HostSubject
+from pic.planning.hosts.proxies import exposure
+from pic.planning.hosts.proxies.routes import ProxyRoute
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost
+
+# Begins the tokens that stay in the register while their route is absent.
+_LASTING = "#"
+# A host with more tokens keeps only those that it needs now.
+_MOST_TOKENS = 100
+
+
+def approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
+    """Return the tokens by which the register remembers an approval, one for each path."""
+    # A route that stands for many default backends has no namespace, and a hash for its name.
+    places = ((it.about.namespace or it.about.name, path) for it in routes for path in it.shown)
+    return {_LASTING + digest_of(*place, *content) for place in places}
+
+
+@frozen
+class ExposedItem:
+    """A route or a filter that visitors of a host reach only after an approval.
+
+    Attributes:
+        token: Names it in a digest. Up to release 0.3, the register kept this as the approval.
+        approvals: The tokens that the register keeps once it is approved.
+        cause: Its name, which is the same at every host.
+        words: Describes a route in a message.
+    """
+
+    token: str
+    approvals: AbstractSet[str]
+    cause: str
+    words: str = ""
+
+    @classmethod
+    def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
+        """Return the item for a filter, with its present content, in front of a route."""
+        found = route_filter.filter
+        content = found.name, found.content, found.spec_hash, route_filter.doubt
+        return cls(route_filter.token, approval_tokens([route_filter.route], *content), found.name)
+
+    @classmethod
+    def of_unread(cls, token: str, words: str) -> "ExposedItem":
+        """Return the item for routes that pic cannot see."""
+        return cls(token, {token}, token, words)
+
+    def is_approved(self, approved: AbstractSet[str]) -> bool:
+        """Say whether the tokens of a host's register entry cover the item."""
+        return self.token in approved or self.approvals <= approved
+
+
+def still_approved(
+    approved: set[str], present: Iterable[ExposedItem], *, is_held: bool
+) -> set[str]:
+    """Return the tokens that the register keeps of `approved`, in today's form.
+
+    `present` has all that needs an approval at the host now. A held host keeps every token, since
+    it may need them for its next proxy.
+    """
+    needed = {token for it in present if it.is_approved(approved) for token in it.approvals}
+    if is_held:
+        return approved | needed
+    lasting = {it for it in approved if it.startswith(_LASTING)}
+    return needed | lasting if len(lasting) <= _MOST_TOKENS else needed
+
+
+@frozen
+class Unapproved:
+    """The routes and filters that a host exposes without an approval.
+
+    Attributes:
+        routes: The routes that have not opted in.
+        unknown: The unknown filters that strangers can reach.
+        on_new_routes: The unknown filters whose route was not public in the last run.
+        owners: The namespaces that own the host.
+    """
+
+    virtual_host: VirtualHost
+    routes: Sequence[ExposedItem]
+    unknown: Sequence[RouteFilter]
+    on_new_routes: Sequence[RouteFilter]
+    owners: Collection[str]
+
+    @property
+    def items(self) -> list[ExposedItem]:
+        """All routes and unknown filters."""
+        return [*self.routes, *map(ExposedItem.of_filter, self.unknown)]
+
+    @property
+    def blocks(self) -> bool:
+        """Whether pic must block the host, since an owner's new route has an unknown filter."""
+        # Another namespace must not be able to close the host in this way.
+        return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
+
+    def in_words(self, exposes: str) -> str:
+        """Return sentences that name the unapproved routes and the unknown filters.
+
+        `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
+        """
+        sentences = []
+        if self.unknown:
+            sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
+        if self.routes:
+            routes = " and ".join(it.words for it in self.routes)
+            sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
+        return ". ".join(sentences)
+
+    def change(self, host: HostSubject, while_held: str) -> GuardedChange:
+        """Return the change that exposes these routes and filters.
+
+        `while_held` describes the host until the approval, such as "blocked". Digests contain these
+        words, so never reword them.
+        """
+        items = self.items
+        tokens = dict.fromkeys(it.token for it in items)
+        # Earlier releases asked for no approval of these filters, so their digests lack them.
+        unverified = {it.token for it in self.virtual_host.unverified(OPEN)}
+        return GuardedChange(
+            Verdict.SHARED,
+            host,
+            (while_held, ", ".join(tokens)),
+            self.in_words("would also expose"),
+            difference_0_2=(while_held, ", ".join(it for it in tokens if it not in unverified)),
+            tokens=tuple(sorted({token for it in items for token in it.approvals})),
+            cause=" and ".join(sorted({it.cause for it in items})),
+        )
