@@ -58,8 +58,15 @@ _TITLES = {
 # These only confirm what was asked for.
 _AS_ASKED = {Reason.BLOCK_ACCESS, Reason.RESOURCE_TAKEN_OVER}
 _SITES = (Site(1, "default", "default"),)
+# It has a password, so its new backend needs no approval.
 _BY_HAND = PublicResource(
-    ResourceId(7), "by-hand", "by hand", HOST, sso=False, targets=(PublicTarget("10.0.0.1", 80, 1),)
+    ResourceId(7),
+    "by-hand",
+    "by hand",
+    HOST,
+    sso=False,
+    targets=(PublicTarget("10.0.0.1", 80, 1),),
+    locks=frozenset({"password"}),
 )
 
 

@@ -132,12 +132,10 @@ class _PlannedHosts:
         if entry := self._memory.register.hosts.get(live.host):
             parts = entry.access
         if planned := self._resources.get(live.host):
-            parts = (
-                # `asked` has the values of a held change. Planned, then deployed values fill gaps.
-                self._plan.asked.get(live.host, NO_ACCESS)
-                .filled_from(planned.spec.access)
-                .filled_from(parts)
-            )
+            parts = planned.spec.access.filled_from(parts)
+        # `asked` has the values of a held change, also of a take-over that the plan leaves out.
+        if asked := self._plan.asked.get(live.host):
+            parts = asked.filled_from(parts)
         # Many hosts have equal settings, so they share one object to save memory.
         return self._interned_access.setdefault(parts, parts)
 

@@ -1,5 +1,6 @@
 """Makes a resource over Pangolin's API, as a person or another controller would."""
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Self
 
@@ -11,6 +12,9 @@ from pic.targets.pangolin_api.client.reading import Reader
 from tests.support.pangolin_client import client_of
 
 HOST = "web.example.com"
+ELSEWHERE = {"ip": "192.0.2.7", "port": 8080}
+# The backend of the Ingresses in `tests.support.api`.
+WEB = {"ip": "web.prod.svc", "port": 80}
 
 
 @dataclass
@@ -20,8 +24,14 @@ class HandMade:
     nice_id: str
 
     @classmethod
-    def of(cls, pangolin: Pangolin, subdomain: str = "web", **switches: Any) -> Self:
-        """Make one with a target; it is public unless the switches say otherwise."""
+    def of(
+        cls,
+        pangolin: Pangolin,
+        subdomain: str = "web",
+        targets: Iterable[Mapping[str, Any]] = (ELSEWHERE,),
+        **switches: Any,
+    ) -> Self:
+        """Make one with targets; it is public unless the switches say otherwise."""
         reader = client_of(pangolin).reader
         body = {"name": "Wiki", "http": True, "protocol": "tcp", "subdomain": subdomain}
         body["domainId"] = reader.domains()[0].id
@@ -29,7 +39,8 @@ class HandMade:
         made = cls(reader, row["resourceId"], row["niceId"])
         made.send("POST", "", **{"sso": False, **switches})
         site = reader.sites()[0].id
-        made.send("PUT", "/target", siteId=site, ip="192.0.2.7", port=8080, method="http")
+        for target in targets:
+            made.send("PUT", "/target", **{"siteId": site, "method": "http", **target})
         return made
 
     @classmethod

@@ -132,15 +132,17 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
     """Return what the run declares for one host, given all its held changes.
 
     If a removal or a move is held, the host stays as it is live. Nothing is declared for a new host
-    that takes the name of a server such as Pangolin (`SHADOWING`), or for a host that its owner has
-    given up. Any other host gets the planned changes that are not held.
+    that takes the name of a server such as Pangolin (`SHADOWING`), for a host that its owner has
+    given up, or for a held take-over. Any other host gets the planned changes that are not held.
     """
     by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
     if host_to_remove := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
         return as_it_is(host_to_remove)
     host = next(iter(by_verdict.values()))
     resource = host.planned
-    if resource is None or Verdict.SHADOWING in by_verdict or any(it.is_given_up for it in changes):
+    if resource is None or Verdict.SHADOWING in by_verdict:
+        return Hold(None)
+    if any(it.is_given_up or it.is_take_over for it in changes):
         return Hold(None)
     # The move itself is held, and not only the access that comes with it.
     if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):

@@ -99,7 +99,7 @@ class _Guard:
         # warnings about routes that are exposed already.
         proxy_changes = self._shared_host_guard.changes if self._shared_host_guard else []
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
-        need_approval = [*host_verdicts.changes, *record_verdicts.changes, *proxy_changes]
+        need_approval = self._need_approval(host_verdicts, record_verdicts, proxy_changes)
         approved = self._approvals.of_held(need_approval) + self._approvals.of_warnings(warnings)
         # pic's first release had one digest for a whole run. If the run removes everything, that
         # digest only lifts the refusal, and approves no held change.
@@ -109,10 +109,21 @@ class _Guard:
         if moved := ids_of(it for it in approved if it.is_given_up):
             # An approved move is no removal, so it must not count against the other removals.
             host_verdicts, record_verdicts = self._verdicts(moved)
-            need_approval = [*host_verdicts.changes, *record_verdicts.changes, *proxy_changes]
+            need_approval = self._need_approval(host_verdicts, record_verdicts, proxy_changes)
         approved_digests = {self._digests.of(it) for it in approved}
         held = [it for it in need_approval if self._digests.of(it) not in approved_digests]
         return _Decision(host_verdicts, record_verdicts, approved, held, warnings)
+
+    def _need_approval(
+        self, of_hosts: Verdicts, of_records: Verdicts, at_proxies: Sequence[GuardedChange]
+    ) -> list[GuardedChange]:
+        """Return all changes that need an approval, with those of the take-overs."""
+        changes = [*of_hosts.changes, *of_records.changes, *at_proxies]
+        if not self._request.settings.take_over:
+            return changes
+        from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
+
+        return take_overs.with_reach(changes, self._request, self._hosts)
 
     def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts]:
         """Return the verdicts on hosts and on records, given those whose move is approved."""

@@ -329,6 +329,7 @@ class GuardedChange:
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change at a proxy, what the register notes once the change is approved.
         cause: The routes and filters behind a change at a proxy. Many hosts may share them.
+        is_take_over: Whether it is a take-over as a whole, of which nothing passes during a hold.
         meanwhile: As in `Held`, like `is_withheld` and `opens`.
     """
 
@@ -346,6 +347,7 @@ class GuardedChange:
     passes_in_time: bool = False
     tokens: tuple[str, ...] = ()
     cause: str = ""
+    is_take_over: bool = False
     meanwhile: str = ""
     is_withheld: bool = False
     opens: bool = False

@@ -181,6 +181,8 @@ class _WidenedHost:
         }
         # Losing protection that someone has set outside pic needs an approval whatever the limit.
         loses_unmanaged = self._loses_unmanaged(before)
+        # So does any widening of a resource that pic takes over, since others have protected it.
+        is_taken_over = bool(self.host.current and self.host.current.offered)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {_UNMANAGED_NOTE}" if loses_unmanaged else change.reason
@@ -189,7 +191,7 @@ class _WidenedHost:
                 change,
                 reason=reason,
                 older_difference=older,
-                ignores_limit=loses_unmanaged,
+                ignores_limit=loses_unmanaged or is_taken_over,
                 opens=opens,
             )
 

@@ -17,8 +17,6 @@ from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
-from pic.model.widening import needing_approval
-from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.plan import desired_hosts
@@ -51,7 +49,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     taken = {
         offers[it.host].pangolin_id: offers[it.host]
         for it in planned(*offers.values())
-        if it.host in offers and _keeps(it, offers[it.host], memory)
+        if it.host in offers and _keeps(it, offers[it.host])
     }
     return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in snapshot.live))
 
@@ -87,23 +85,14 @@ def _offer(published: Published, row: PublicResource, resource: Resource) -> Liv
     return replace(live, spec=spec, suspended=True)
 
 
-def _keeps(resource: Resource, live: LiveResource, memory: Memory) -> bool:
-    """Say whether a resource would keep its id and its protection."""
-    if resource.held or resource.key != live.key or resource.spec.access.private:
-        return False
-    opens = needing_approval(effective_access.found(live), effective_access.after(resource, live))
-    return not opens or _guard_holds(memory)
+def _keeps(resource: Resource, live: LiveResource) -> bool:
+    """Say whether a planned host is written to a resource, which so keeps its id."""
+    return not resource.held and resource.key == live.key and not resource.spec.access.private
 
 
-def _guard_holds(memory: Memory) -> bool:
-    return memory.limits.weakened(len(memory.register.hosts)) == 0
-
-
-def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[ResourceId, str]:
+def ways_out(snapshot: Snapshot, settings: Settings) -> Mapping[ResourceId, str]:
     """Return why each resource that the setting names is not taken, by its id."""
     waits = "pic takes a resource over only for a public host that has no other problem"
-    if not _guard_holds(memory):
-        waits += ", and only if that gives nobody new access"
     offers = {it.pangolin_id for it in snapshot.live if it.offered}
     return {
         row.id: (
@@ -132,7 +121,7 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
             )
             message += f". It loses {_listed(lost)}" if lost else ""
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
-        elif row.host not in conflicts:
+        elif row.host not in (*conflicts, *(it.host for it in plan.held)):
             message = f"this stack does not expose {row.host}, so pic leaves {title} unchanged"
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
 

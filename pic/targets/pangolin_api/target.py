@@ -152,7 +152,7 @@ class PangolinApi(Target):
         """Return one resource for each public host."""
         snapshot, memory, settings = request.snapshot, request.memory, request.settings
         unmoved = publishing.unmoved(snapshot, memory, settings)
-        untaken = take_over.ways_out(snapshot, memory, settings)
+        untaken = take_over.ways_out(snapshot, settings)
         answers = rules.ApiRules(snapshot, unmoved, untaken, memory)
         desired = desired_hosts(request, answers, notices)
         asked = unconfirmed_writes.with_access_cleared(desired.resources, snapshot, memory)

@@ -15,7 +15,7 @@ from pic.targets.pangolin_api.client.model import LockValue
 from pic.targets.pangolin_api.provider import inputs
 from tests.support import secrets
 from tests.support.api import CORE, ingress, service
-from tests.support.hand_made import HandMade
+from tests.support.hand_made import WEB, HandMade
 from tests.support.publishing import HOST, LABEL, publishing
 from tests.support.wording import says
 
@@ -284,7 +284,7 @@ def test_a_lock_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     ("asked", "waits"), [({}, "public"), (LOCK, "password added"), (METHODS["sso"], None)]
 )
 def test_a_resource_that_is_taken_over_keeps_who_passes(world, asked, waits):
-    made = HandMade.of(world.publisher.server, sso=True)
+    made = HandMade.of(world.publisher.server, targets=[WEB], sso=True)
 
     situation = world.ask(asked, take_over=(HOST,))
 

@@ -44,6 +44,7 @@ NOT_IN_FORCE = {
         Create("a", {"sso": True, "rule": HEALTH}),
         Apply("red/a", SSO),
         Up(take_over="a"),
+        Up(take_over="a", acknowledge="a"),
     ],
     "rules switched off": [*live(DENY), Edit("a", "applyRules", value=False)],
     "a further role": [*live(OPS), Edit("a", "roles", ("Devs", "Ops"))],

@@ -9,7 +9,7 @@ from pic.run.sources import Sources
 from pic.settings.parse import Tenants
 from pic.targets.pangolin_api import forwarding
 from tests.support.api import CORE, ingress, service
-from tests.support.hand_made import HOST, HandMade
+from tests.support.hand_made import HOST, WEB, HandMade
 from tests.support.publishing import LISTS, publishing
 from tests.support.wording import says
 
@@ -23,6 +23,12 @@ def publisher(tmp_path):
 
 def said(situation, reason):
     return "\n".join(it.message for it in situation.plan.notices if it.reason is reason)
+
+
+def approved(publisher, **settings):
+    """Return the situation in which the one held change is approved."""
+    [held] = publisher.situation(**settings).plan.held
+    return publisher.situation(acknowledge=held.digest, **settings)
 
 
 def untouched(publisher, made, **settings):
@@ -55,7 +61,7 @@ def test_what_the_key_may_not_read_is_not_said_to_be_absent(publisher):
     HandMade.protected(publisher.server)
     publisher.server.forbid("listAccessTokens", "listResourceRules", "getResourcePolicy")
 
-    message = said(publisher.situation(), Reason.RESOURCE_TAKEN_OVER)
+    message = said(approved(publisher), Reason.RESOURCE_TAKEN_OVER)
 
     assert says(message, "rules")
 
@@ -65,8 +71,10 @@ def test_what_the_key_may_not_read_is_not_said_to_be_absent(publisher):
     ("switches", "reach"),
     [({"sso": True}, "login"), ({"blockAccess": True}, "blocked"), ({"enabled": False}, "blocked")],
 )
-def test_the_guard_holds_what_its_source_does_not_ask_for(publisher, switches, reach):
-    made = HandMade.of(publisher.server, **switches)
+@pytest.mark.parametrize("limit", [{}, {"tenants": Tenants.ONE}, {"max_weakened": 5}])
+def test_the_guard_holds_what_its_source_does_not_ask_for(publisher, switches, reach, limit):
+    publisher.others = {**publisher.others, **limit}
+    made = HandMade.of(publisher.server, targets=[WEB], **switches)
 
     for _ in range(2):
         [held] = publisher.deploy().plan.held
@@ -74,20 +82,6 @@ def test_the_guard_holds_what_its_source_does_not_ask_for(publisher, switches, r
 
     publisher.deploy(acknowledge=publisher.situation().plan.held[0].digest)
     assert (held.host, publisher.server.reach(HOST)) == (HOST, "open")
-
-
-@pytest.mark.parametrize(
-    ("switches", "annotation"), [({"sso": True}, "sso"), ({"blockAccess": True}, "block_access")]
-)
-def test_without_that_hold_the_source_has_to_ask_for_it(publisher, switches, annotation):
-    made = HandMade.of(publisher.server, **switches)
-
-    situation = untouched(publisher, made, tenants=Tenants.ONE)
-    assert says(said(situation, Reason.HOST_CONFLICT))
-
-    publisher.ingresses(ingress("web", HOST, **{annotation: "true"}))
-    publisher.deploy(tenants=Tenants.ONE)
-    assert publisher.id_of() == made.id
 
 
 def test_a_role_that_it_did_not_have_waits(publisher):
@@ -113,7 +107,7 @@ def test_a_role_that_it_did_not_have_waits(publisher):
 def test_nothing_leads_around_its_whitelist_without_an_acknowledgement(
     publisher, asked, waits, is_taken
 ):
-    made = HandMade.of(publisher.server, emailWhitelistEnabled=True)
+    made = HandMade.of(publisher.server, targets=[WEB], emailWhitelistEnabled=True)
     made.send("POST", "/whitelist", emails=["ann@example.com"])
     before = made.entrance()
     if is_taken:
@@ -143,7 +137,7 @@ def test_one_that_no_source_gets_is_left(publisher):
 
 
 def test_an_older_ingress_of_another_controller_does_not_get_it(publisher):
-    made = HandMade.of(publisher.server)
+    made = HandMade.of(publisher.server, targets=[WEB])
     older = ingress("old", HOST, namespace="team")
     older["metadata"]["creationTimestamp"] = "2020-01-01T00:00:00Z"
     older["spec"]["ingressClassName"] = "nginx"
@@ -216,7 +210,7 @@ def test_a_shared_policy_stays(publisher):
 
 
 def test_a_run_that_wrote_only_the_register_is_finished_or_forgotten(publisher):
-    made = HandMade.of(publisher.server, sso=True)
+    made = HandMade.of(publisher.server, targets=[WEB], sso=True)
     register = publisher.situation().plan.register
     publisher.remember(register)
     untouched(publisher, made, take_over=())
@@ -251,7 +245,7 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
     publisher.server.report_health("healthy")
     publisher.ingresses(ingress("web", HOST, host_header="new.example"))
 
-    situation = publisher.deploy()
+    situation = publisher.carry_out(approved(publisher))
 
     [planned], published = situation.plan.resources, situation.snapshot.published
     keeps, loses = map(str, forwarding.fates(published, made.id, planned))
@@ -290,7 +284,7 @@ def test_take_over_and_explain_tell_of_the_proxy_protocol(publisher, protocol, i
     publisher.api.set_objects(f"{CORE}/services", source)
     settings = {"take_over": (port,), "port_policy": {"prod": (port,)}}
 
-    taken = said(publisher.deploy(**settings), Reason.RESOURCE_TAKEN_OVER)
+    taken = said(publisher.carry_out(approved(publisher, **settings)), Reason.RESOURCE_TAKEN_OVER)
 
     world = explanation_inputs.read(publisher.config(**settings), Sources(publisher.environment))
     explained = explanation_inputs.explainer(world.context).explain(port)
@@ -317,7 +311,7 @@ def test_a_conflict_with_a_stack_without_a_register_names_both_settings(publishe
 
 @pytest.mark.parametrize("stack", ["old-shop", "old.shop", "acme/old-shop"])
 def test_both_settings_take_its_host_with_its_protection(publisher, stack):
-    made = HandMade.of(publisher.server, sso=True, niceId=ABANDONED)
+    made = HandMade.of(publisher.server, targets=[WEB], sso=True, niceId=ABANDONED)
     before = made.entrance()
 
     [held] = publisher.deploy(adopt_from=stack).plan.held

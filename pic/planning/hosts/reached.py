@@ -1,0 +1,177 @@
+"""Says what visitors would newly reach if a resource in Pangolin got the planned targets. No I/O.
+
+It turns Pangolin's targets, and the routes of a proxy behind them, into the values that
+`pic.model.reach` compares. A backend is named as a report shows it, such as `web.shop:80`.
+"""
+
+import re
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
+
+from pic.model import names, reach
+from pic.model.backends import Backend
+from pic.model.pass_through import HOST_HEADER
+from pic.model.plan import Resource, Snapshot
+from pic.model.proxies import MatchKind, PathMatch, Reference
+from pic.model.published import Detail, Published
+from pic.model.reach import PathRoute
+from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, of_traefik
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
+from pic.planning.sources import paths
+
+# Pangolin's priority of a target without a path. For one with a path, it means "not given".
+_UNSET = 100
+_DEFAULT_PRIORITIES = {"exact": 115, "prefix": 113, "regex": 112}
+# An expression that is a literal path with one of these endings. pic writes a Prefix like that.
+_ENDINGS = {"(/|$)": MatchKind.ELEMENTS, "$": MatchKind.EXACT, "": MatchKind.PREFIX}
+_LITERAL = re.compile(r"\^((?:[\w/~%-]|\\\W)+)(\(/\|\$\)|\$|)")
+
+
+def gained(
+    live: Detail | None, planned: Resource, snapshot: Snapshot, virtual_host: VirtualHost | None
+) -> list[PathRoute]:
+    """Return the routes by which a planned host leads where its live resource does not.
+
+    Args:
+        live: The settings of the live resource. If pic has not read them, all routes count as new.
+        planned: The host as its sources ask for it.
+        snapshot: Has the Services and Pangolin's sites.
+        virtual_host: What the planned backend serves, if that is a proxy.
+    """
+    published, tunnel = snapshot.published or Published(), planned.spec.tunnel
+    sites = [it.id for it in published.sites_of(tunnel.sites if tunnel else ())]
+    targets = [replace(it, site=site) for site in sites or [0] for it in planned.spec.targets]
+    before = of_targets(live.targets if live else (), snapshot, sites)
+    # With another Host header, the proxy has served other routes than those of this host.
+    if (
+        virtual_host
+        and live
+        and live.access.pass_through.get(HOST_HEADER) not in ("", planned.host)
+    ):
+        before = []
+    found = _gained(before, of_targets(targets, snapshot, sites))
+    if not found or virtual_host is None:
+        return found
+    proxy, served = found[0].backend, list(_of_proxy(virtual_host, snapshot))
+    # The proxy may have routes that pic cannot read.
+    if not any(it.kind in KINDS for it in snapshot.all_unreadable):
+        found = []
+    for backend in dict.fromkeys(it.backend for it in served):
+        # A request that went to the proxy before had the same backend that it has now.
+        known = [replace(it, backend=backend) if it.backend == proxy else it for it in before]
+        found += [it for it in _gained(known, served) if it.backend == backend]
+    return found
+
+
+def _gained(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+    """Return the gained routes, apart from those that only the meaning of a Prefix causes.
+
+    Pangolin's prefix `/api` also matches `/apiary`, which the Prefix of an Ingress leaves to `/`.
+    Whoever writes the same paths means the same routes, so that is no reason for a hold.
+    """
+    elements = {it.match.path.rstrip("/") for it in after if it.match.kind is MatchKind.ELEMENTS}
+    as_meant = []
+    for route in before:
+        match = route.match
+        if match.kind is MatchKind.PREFIX and match.path in elements:
+            match = replace(match, kind=MatchKind.ELEMENTS)
+        as_meant.append(replace(route, match=match))
+    return reach.gained(as_meant, after)
+
+
+def of_targets(
+    targets: Iterable[Backend], snapshot: Snapshot, cluster_sites: Collection[int]
+) -> list[PathRoute]:
+    """Return the routes that Pangolin makes of some targets, each of which has its site.
+
+    `cluster_sites` are the sites that end in the cluster. Elsewhere, a short name or an IP address
+    is no Service.
+    """
+    # The targets of one path share a router, which has the highest of their priorities.
+    routers: dict[object, list[Backend]] = {}
+    for it in targets:
+        if it.enabled:
+            routers.setdefault((it.path, it.match, it.rewrite, it.rewrite_type), []).append(it)
+    routes, published = [], snapshot.published or Published()
+    site_names = {it.id: it.nice_id for it in published.sites}
+    for same in routers.values():
+        match, priority = _match(same[0]), max(map(_priority, same))
+        for target in same:
+            services = snapshot.services if target.site in cluster_sites else ()
+            backend = f"{target.ip}:{target.port} at site {site_names.get(target.site)}"
+            if service := reach.service_at(target.ip, services or ()):
+                backend = _service_name(*service, target.port)
+            routes.append(PathRoute(match, backend + _rewrite(target, match), priority))
+    return routes
+
+
+def _match(target: Backend) -> PathMatch:
+    """Return the paths that Pangolin sends to a target."""
+    if not (target.path and target.match):
+        return EVERY_PATH
+    if target.match != "regex":
+        kind = MatchKind.EXACT if target.match == "exact" else MatchKind.PREFIX
+        return PathMatch(kind, f"/{target.path.removeprefix('/')}")
+    expression = paths.unmarked(target.path)
+    if literal := _LITERAL.fullmatch(expression):
+        return PathMatch(_ENDINGS[literal[2]], literal[1].replace("\\", ""))
+    return PathMatch(MatchKind.EXPRESSION, expression)
+
+
+def _priority(target: Backend) -> int:
+    """Return the priority that Pangolin gives the router of a target."""
+    if target.priority and target.priority != _UNSET:
+        return target.priority
+    if not target.path:
+        return _UNSET
+    return 1 if target.path == "/" else _DEFAULT_PRIORITIES.get(target.match or "", _UNSET)
+
+
+def _rewrite(target: Backend, match: PathMatch) -> str:
+    """Return how a target rewrites paths, as the end of its backend's name; empty if it does not.
+
+    The dashboard and pic spell the replacement of a prefix differently, and get the same words.
+    """
+    new = target.rewrite
+    if not (new and target.rewrite_type):
+        return ""
+    if match.kind is MatchKind.ELEMENTS:
+        keeps_rest = new == "/" or new.endswith("$1")
+    else:
+        keeps_rest = target.match == "prefix" and target.rewrite_type in ("prefix", "stripPrefix")
+    if keeps_rest:
+        new = f"{new.removesuffix('$1').rstrip('/')}/…"
+    return f" ({match.path.rstrip('/')}/ becomes {new})"
+
+
+def _of_proxy(virtual_host: VirtualHost, snapshot: Snapshot) -> Iterator[PathRoute]:
+    """Yield the routes by which a proxy sends the requests for a host to its backends."""
+    routes = [route for served in virtual_host.served for route in served.routes]
+    # The longest path need not win among priorities or wildcards. No route is then sure to get a
+    # request, which is what `conditional` says.
+    is_unordered = any(
+        it.rule.priority
+        or of_traefik(it.annotations, "router.priority")
+        or (it.host != virtual_host.host and not it.is_default)
+        for it in routes
+    )
+    for route in routes:
+        for backend in route.rule.backends:
+            name = _backend_name(backend, backend.port or route.port, snapshot)
+            for match in route.rule.paths:
+                is_unsure = match.conditional or is_unordered or route.is_default
+                yield PathRoute(replace(match, conditional=is_unsure), name)
+
+
+def _backend_name(backend: Reference, port: int | str | None, snapshot: Snapshot) -> str:
+    """Return the name of a backend of a proxy. A named port gets its number, if pic knows that."""
+    if backend.kind != names.SERVICE:
+        return f"{backend.kind} {backend.namespace}/{backend.name}"
+    service = snapshot.services_by_key().get((backend.namespace, backend.name))
+    # pic does not read the port of an IngressRoute, but a Service with one port leaves no choice.
+    numbers = [it.port for it in service.ports if port in (it.name, None)] if service else []
+    return _service_name(backend.namespace, backend.name, numbers[0] if len(numbers) == 1 else port)
+
+
+def _service_name(namespace: str, name: str, port: int | str | None) -> str:
+    return f"{name}.{namespace}:{port or 'any port'}"
