@@ -68,6 +68,6 @@ def test_a_digest_for_a_stranger_on_a_shared_host_works_once(stack):
     stack.site.delete("Ingress", "blue", "web2")
     stack.up()
 
-    stack.ingress("blue/web2")
+    stack.ingress("blue/web2", enabled="false")
 
-    assert "SharedUnapproved" in stack.notices(acknowledge=digest)
+    assert {"SharedUnapproved", "AcknowledgementUnused"} <= stack.notices(acknowledge=digest).keys()
