@@ -3,7 +3,7 @@
 Begin with `judge`, which has the steps in their order:
 
 - `subjects` puts together the register entry, the live form and the planned form of each host and
-  DNS record.
+  DNS record. `renames` gives a renamed host the entry of its old name.
 - `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
   `server_names`. `take_overs` adds those after which strangers reach more.
 - `digests` gives each such change a digest, and `approvals` says which of them the user has

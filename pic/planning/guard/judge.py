@@ -75,8 +75,9 @@ class _Guard:
     """The steps of `judge`, and what they share."""
 
     def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
-        self._request, self._desired, self._notices = request, desired, notices
         self._inventory = Inventory(request.snapshot.live, request.memory)
+        request = _with_renamed_hosts(request, desired, self._inventory)
+        self._request, self._desired, self._notices = request, desired, notices
         self._requested = {resource.host: resource for resource in desired.resources}
         kept_live = _failed_moves(desired, self._requested, self._inventory, notices)
         # A host that changes its Gateway stays as it is while the new resource cannot be planned.
@@ -245,6 +246,19 @@ class _Guard:
         )
         self._approvals.report_unused(judged, notices)
         return judged
+
+
+def _with_renamed_hosts(
+    request: PlanRequest, desired: Desired, inventory: Inventory
+) -> PlanRequest:
+    """Return a request in whose memory each renamed host has the history of its old name."""
+    present = {host for host, it in request.memory.register.hosts.items() if not it.gone}
+    removed = present.difference(it.host for it in desired.resources)
+    if not removed:
+        return request
+    from pic.planning.guard import renames  # noqa: PLC0415 - few runs need it
+
+    return renames.with_inherited_entries(request, sorted(removed), desired, inventory)
 
 
 def _shared_host_guard(

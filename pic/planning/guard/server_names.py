@@ -37,16 +37,7 @@ def changes(
     # A review of manifest files alone does not know what is deployed, so every host would look new.
     if not request.snapshot.shows_what_is_new:
         return
-    settings = request.settings
-    addresses = (
-        (settings.pihole_url, Server.PIHOLE),
-        (settings.pihole_server_name, Server.PIHOLE),
-        (settings.pangolin_url, Server.PANGOLIN),
-    )
-    servers_by_name = {
-        servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))
-    }
-    servers_by_name |= request.snapshot.servers
+    servers_by_name = by_name(request)
     if not servers_by_name:
         return
     new_subjects = (
@@ -63,6 +54,20 @@ def changes(
                 " and credentials"
             )
             yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, new_state), reason)
+
+
+def by_name(request: PlanRequest) -> dict[str, Server]:
+    """Return the servers that pic depends on, by `servers.key_of` of each name."""
+    settings = request.settings
+    addresses = (
+        (settings.pihole_url, Server.PIHOLE),
+        (settings.pihole_server_name, Server.PIHOLE),
+        (settings.pangolin_url, Server.PANGOLIN),
+    )
+    servers_by_name = {
+        servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))
+    }
+    return {**servers_by_name, **request.snapshot.servers}
 
 
 def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:

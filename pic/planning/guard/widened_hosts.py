@@ -40,8 +40,8 @@ _STAYS = {
 }
 _LOGIN_AND_BLOCK_PARTS = {LOGIN: LOGINS, BLOCK: frozenset({Part.BLOCKED})}
 _UNMANAGED_NOTE = (
-    "The host had protection that was set outside pic, and a new resource would not have that"
-    " protection"
+    "Under this or an earlier name, the host had protection that was set outside pic. A new"
+    " resource would not have that protection"
 )
 
 

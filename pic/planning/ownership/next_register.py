@@ -136,7 +136,7 @@ class RegisterBuilder:
         }
         # A removed host keeps its protection in its entry, in case it comes back.
         for host in previous.keys() & self.removed_access:
-            previous[host] = _with_protection_by_others(previous[host], self.removed_access[host])
+            previous[host] = with_protection_by_others(previous[host], self.removed_access[host])
         planned = {host: self._host_entry(resource) for host, resource in resources.items()}
         for host, withheld in self.withheld.items():
             planned[host] = self._withheld_entry(withheld, is_live=host in resources)
@@ -513,7 +513,7 @@ def _unversioned(entry: HostEntry | RecordEntry) -> object:
     return attrgetter(*_UNVERSIONED)(entry) if isinstance(entry, HostEntry) else entry.proxy
 
 
-def _with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
+def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
     """Return the entry of a removed host, completed by the protection that others had set.
 
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the

@@ -187,6 +187,7 @@ def test_one_digest_approves_the_new_paths_and_a_shared_route(stack):
     [held] = stack.held().values()
 
     assert says(held["reason"], "web.red:80", "blue/web2")
+    assert held["digest"] in stack.approve_through_watcher(held["digest"])
     assert stack.pic("up", "--yes", "--acknowledge", held["digest"]).code == 0
     assert (stack.up(), stack.held(), list(stack.notices())) == (0, {}, ["HostShared"])
     assert made["niceId"].startswith("pic-")

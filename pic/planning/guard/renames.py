@@ -1,0 +1,99 @@
+"""Lets a renamed host inherit the register's entry of its old name.
+
+Pangolin gets a new resource for a new name, without the protection from the dashboard. With the old
+entry as its history, the new name is judged like a host that returns, in this run and in later
+ones.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pic.model import reach, servers
+from pic.model.backends import Backend
+from pic.model.notices import Ref
+from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.register import GoneBy, HostEntry
+from pic.planning.desired import Desired
+from pic.planning.guard import server_names
+from pic.planning.hosts import effective_access, reached
+from pic.planning.hosts.proxies.virtual_hosts import mark_of
+from pic.planning.ownership import moves
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.next_register import with_protection_by_others
+
+
+def with_inherited_entries(
+    request: PlanRequest, removed: Sequence[str], desired: Desired, inventory: Inventory
+) -> PlanRequest:
+    """Return a request whose memory has a gone entry for each renamed host with a protection.
+
+    A host of `removed` is renamed if the run adds another for the same source and backend.
+    """
+    memory, hosts = request.memory, dict(request.memory.register.hosts)
+    added = [it for it in desired.resources if not it.adopts and _is_new(it, request)]
+    for old in (hosts[it] for it in removed):
+        lives, protected = inventory.ours_for(old.host), old
+        if lives and lives[0].is_observed:
+            protected = with_protection_by_others(old, effective_access.approved(old, lives))
+        # A new name may have what its source asks for, so annotations alone are not inherited.
+        if protected.policy == old.declared and not (old.proxy and old.proxy.logins):
+            continue
+        for new in added:
+            routes = desired.behind_proxy.get(new.host, ())
+            if _has_source(new, routes, old) and _has_backend(new, lives, request.snapshot):
+                hosts[new.host] = _inherited(protected, new, request)
+    return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
+
+
+def _is_new(resource: Resource, request: PlanRequest) -> bool:
+    """Say whether a planned host has no history of its own that the guard needs."""
+    memory = request.memory
+    own = memory.last_entry(resource.host)
+    if own and (not own.gone or memory.remembers_protection(own) or moves.is_move(own, resource)):
+        return False
+    # The name of a server is held only while it has no entry, and that hold shows its access.
+    return servers.key_of(resource.host) not in server_names.by_name(request)
+
+
+def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
+    """Say whether a source of a removed host asks for a new one. `routes` do so behind a proxy."""
+    if moves.is_move(old, new):
+        return False
+    if old.proxy and any(mark_of(it) in old.proxy.sources for it in routes):
+        return True
+    # Behind a Gateway, `source` is the Gateway, which all of its hosts share.
+    return not old.tenants and any(it.entry == old.source for it in new.owners)
+
+
+def _has_backend(new: Resource, lives: Sequence[LiveResource], snapshot: Snapshot) -> bool:
+    """Say whether a new host may reach a backend of a removed one, whose objects are `lives`."""
+    if not lives:
+        return True  # The old name was held itself, so its backends are unknown.
+    # pic has not read the paths of a host that it removes, so only the addresses count.
+    before, after = (
+        reached.of_targets({Backend(it.ip, it.port) for it in host.spec.targets}, snapshot, [0])
+        for host in (lives[0], new)
+    )
+    return len(reach.gained(before, after)) < len(set(after))
+
+
+def _inherited(old: HostEntry, new: Resource, request: PlanRequest) -> HostEntry:
+    """Return a gone entry for a new host, with the owners and the protection of the old one."""
+    # Time and serial belong to the name: digests cover them, and the older stack wins a conflict.
+    own = request.memory.register.hosts.get(new.host) or HostEntry(new.host, *new.key)
+    return HostEntry(
+        new.host,
+        *new.key,
+        source=old.source,
+        sso=old.sso,
+        block_access=old.block_access,
+        since=own.since,
+        serial=own.serial,
+        gone=request.memory.now,
+        gone_by=GoneBy.OWNER,
+        access=old.access,
+        tenants=old.tenants,
+        unmanaged=old.unmanaged,
+        proxy=old.proxy,
+    )

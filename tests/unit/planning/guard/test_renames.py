@@ -1,0 +1,132 @@
+"""Tests that a host does not lose its protection from the dashboard by getting a new name."""
+
+import pytest
+
+from pic.model.notices import Verdict
+from pic.settings.parse import Tenants
+from tests.support.api import CORE, ingress, service
+from tests.support.controllers import MIDDLEWARES, stack_with_traefik
+from tests.support.hand_made import HOST, HandMade
+from tests.support.publishing import publishing
+from tests.support.wording import says
+
+NEW, STAYS = "new.example.com", ingress("stays", "stays.example.com")
+SHOP = service() | {"metadata": {"name": "shop", "namespace": "prod"}}
+
+
+@pytest.fixture
+def publisher(tmp_path):
+    with publishing(tmp_path) as publisher:
+        yield publisher
+
+
+def deploy(publisher, *ingresses, **settings):
+    publisher.ingresses(STAYS, *ingresses)
+    return publisher.deploy(**settings).plan
+
+
+def protected(publisher, **annotations):
+    """Deploy a host, and give it a password in the dashboard."""
+    deploy(publisher, ingress("web", HOST, **annotations))
+    ours = HandMade(publisher.client.reader, publisher.id_of(), "")
+    ours.send("POST", "/password", password="made by hand")  # noqa: S106 - of a test
+
+
+@pytest.mark.parametrize("limit", [{}, {"tenants": Tenants.ONE}])
+def test_the_new_name_stays_held_until_it_is_approved(publisher, limit):
+    protected(publisher)
+
+    first, *later = (deploy(publisher, ingress("web", NEW), **limit) for _ in range(3))
+
+    [held] = first.held
+    assert (held.host, held.verdict, held.opens) == (NEW, Verdict.WEAKENED, True)
+    assert says(held.reason)
+    assert [(it.hosts, it.held) for it in later] == [({"stays.example.com"}, (held,))] * 2
+    assert deploy(publisher, ingress("web", NEW), acknowledge=held.digest, **limit).held == ()
+    assert (publisher.server.reach(NEW), publisher.deploy(**limit).plan.held) == ("open", ())
+
+
+def test_the_digest_of_a_preview_approves_the_rename_in_one_run(publisher):
+    protected(publisher)
+    publisher.ingresses(STAYS, ingress("web", NEW))
+    [held] = publisher.situation().plan.held
+
+    plan = publisher.deploy(acknowledge=held.digest).plan
+
+    assert (plan.held, publisher.server.reach(NEW)) == ((), "open")
+
+
+def test_a_third_name_is_held_too(publisher):
+    protected(publisher)
+    deploy(publisher, ingress("web", NEW))
+
+    plan = deploy(publisher, ingress("web", "third.example.com"))
+
+    assert [it.host for it in plan.held] == ["third.example.com"]
+
+
+def test_a_name_that_was_public_earlier_is_held_too(publisher):
+    deploy(publisher, ingress("web", NEW))
+    protected(publisher)
+
+    assert [it.host for it in deploy(publisher, ingress("web", NEW)).held] == [NEW]
+
+
+def other_backend():
+    body = ingress("web", NEW)
+    body["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = "shop"
+    return body
+
+
+@pytest.mark.parametrize(
+    "new",
+    [ingress("web", NEW, namespace="team"), ingress("other", NEW), other_backend()],
+    ids=["namespace", "source", "backend"],
+)
+def test_an_unrelated_new_host_is_not_held(publisher, new):
+    protected(publisher)
+    publisher.ingresses(STAYS, new)
+    publisher.api.set_objects(f"{CORE}/services", service(), service("team"), SHOP)
+
+    plan = publisher.deploy().plan
+
+    assert (plan.held, NEW in plan.hosts) == ((), True)
+
+
+@pytest.mark.parametrize(("asked", "is_held"), [({"sso": "true"}, False), ({}, True)])
+def test_a_login_of_the_ingress_on_both_sides_needs_no_approval(publisher, asked, is_held):
+    protected(publisher, sso="true")
+
+    plan = deploy(publisher, ingress("web", NEW, **asked))
+
+    assert (bool(plan.held), NEW in plan.hosts) == (is_held, True)
+    assert publisher.server.reach(NEW) == "login"
+
+
+def test_annotations_alone_are_not_inherited(publisher):
+    deploy(publisher, ingress("web", HOST, sso="true"))
+
+    assert deploy(publisher, ingress("web", NEW)).held == ()
+
+
+def test_a_rename_is_no_way_to_the_name_of_a_server(publisher):
+    protected(publisher, sso="true")
+    renamed = ingress("web", NEW, sso="true")
+
+    plans = [deploy(publisher, renamed, pihole_server_name=NEW) for _ in range(2)]
+
+    assert [it.verdict for plan in plans for it in plan.held] == [Verdict.SHADOWING] * 2
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("keeps_login", "code"), [(True, 0), (False, 8)])
+def test_the_login_of_a_proxy_is_inherited(keeps_login, code):
+    with stack_with_traefik() as stack:
+        login = {MIDDLEWARES: "red-door@kubernetescrd"}
+        stack.middleware("door", basicAuth={"secret": "users"})
+        stack.exposed(theirs=login)
+        assert stack.up() == 0
+
+        stack.exposed(host=NEW, theirs=login if keeps_login else {})
+
+        assert [stack.up(), stack.up(), bool(stack.route(NEW))] == [code, code, keeps_login]
