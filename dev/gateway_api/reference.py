@@ -67,7 +67,8 @@ def plan(objects: Iterable[Object], target: str, entry: object) -> Plan:
 
 def rows() -> Iterator[tuple[str, ...]]:
     """Yield each field with what becomes of it: for each target, and through the Gateway."""
-    through = {"gateway": "*/*", "target": "gateway", "service": "proxy:80"}
+    trusted = ["GatewayClass any"]
+    through = {"gateway": "*/*", "target": "gateway", "service": "proxy:80", "trusted": trusted}
     ways = [*((target, "*/*") for target in TARGETS), (TARGETS[0], through)]
     for name, body in FIELDS.items():
         yield name, *(_outcome(plan([gateway(), route(body)], *way)) for way in ways)

@@ -160,8 +160,9 @@ class Exposure(pulumi.ComponentResource):
             foreign_protection: What pic does with a host that only another controller's annotations
                 protect. warn exposes the host with a warning, hold does not expose a new host or
                 path, and ignore exposes it silently. With hold, a new host also waits for every
-                unknown annotation with pic's prefix. See migrating.md. Allowed: warn, hold or
-                ignore.
+                unknown annotation with pic's prefix. The setting also applies to a proxy's external
+                checks, and to a proxy whose policies pic cannot read. See migrating.md. Allowed:
+                warn, hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: With many, one namespace cannot take a host from another without approval. With
@@ -221,13 +222,14 @@ class Exposure(pulumi.ComponentResource):
                 applies. Allowed: a list of namespace/name patterns, or of maps with gateway (a
                 pattern), tunnel, target (routes or gateway), service (name:port, only with target
                 gateway), scheme (http or https), status (require or ignore) and trusted (only with
-                target gateway; a list of middleware@provider, Kind namespace/name or
-                annotation=value).
+                target gateway; a list of middleware@provider, Kind namespace/name, annotation=value
+                or GatewayClass name).
             controllers: Your ingress controllers. An Ingress of such a class goes out through its
                 controller if its annotation pangolin.ingress.k8s.io/enabled is true. See
                 keep-your-ingress-controller.md. Allowed: a list of maps with class, service
                 (namespace/name:port), and optionally tunnel, scheme (http or https) and trusted (a
-                list of middleware@provider, Kind namespace/name or annotation=value).
+                list of middleware@provider, Kind namespace/name, annotation=value or IngressClass
+                name).
             pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
                 for the target pangolin-api. Allowed: an http or https URL without user, password
                 and query.

@@ -3,6 +3,7 @@
 A proxy is an ingress controller, or a Gateway with `target: gateway`.
 """
 
+import re
 from collections.abc import Iterable
 from dataclasses import field
 from enum import StrEnum
@@ -20,6 +21,14 @@ _POD_NETWORKS = tuple(
 )
 # Some clusters give all of it to their pods, but a part of it is usually a home network.
 _HOME = ip_network("192.168.0.0/16")
+# The headers in which proxies pass on where a request comes from.
+ADDRESS_HEADER = re.compile(
+    r"forwarded|x-(original-)?forwarded-for|.+-(real|client|connecting)-ip"
+    r"|x-envoy-(external-address|internal)",
+    re.IGNORECASE,
+)
+# The `detail` of an address list that is a required client certificate.
+CERTIFICATE = "requires a client certificate"
 
 
 def coarse_ranges(written: Iterable[str]) -> tuple[str, ...]:
@@ -51,9 +60,11 @@ class FilterKind(StrEnum):
         HARMLESS: It treats all addresses alike, and asks nobody who they are.
         LOGIN: The proxy itself asks for credentials, such as a password, a token or a key.
         EXTERNAL_CHECK: The proxy asks another service, which may trust the address of the tunnel.
-        ADDRESS_LIST: It admits visitors by their address, and would see that of the tunnel.
+        ADDRESS_LIST: It admits visitors by their address, and would see that of the tunnel. A
+            required client certificate counts as one, since it too tests the tunnel's connection.
         UNKNOWN: It may do anything, as a plugin may.
         UNLISTED: It is a plain annotation with the proxy's prefix that pic's table lacks.
+        UNREAD_PROXY: It stands for all policies of a proxy that pic does not understand.
     """
 
     HARMLESS = "harmless"
@@ -62,6 +73,7 @@ class FilterKind(StrEnum):
     ADDRESS_LIST = "address list"
     UNKNOWN = "unknown"
     UNLISTED = "unlisted"
+    UNREAD_PROXY = "unread proxy"
 
 
 @frozen
@@ -70,6 +82,7 @@ class Filter:
 
     Attributes:
         name: The key of an annotation, the full name of a Middleware, or `Kind namespace/name`.
+            An unread proxy has that of its class, such as `GatewayClass istio`.
         detail: Why it has its kind, as it completes "NAME, which …"; empty if the name says it.
         content: A hash or a summary of what it holds, so that an approval ends when that changes.
         spec_hash: A hash of its whole configuration; empty if `content` covers that.

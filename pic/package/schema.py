@@ -55,7 +55,7 @@ _OF_HOST: Mapping[str, tuple[Raw, str]] = {
 }
 _TRUSTED: tuple[Raw, str] = (
     {"type": "array", "items": _STRING},
-    "Middlewares, policies and annotations that let nobody in for having a local address.",
+    "Middlewares, policies, annotations and classes that let nobody in for having a local address.",
 )
 _OF_GATEWAY = {
     "gateway": (_STRING, "A pattern for the namespace/name of Gateways."),

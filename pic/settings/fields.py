@@ -79,8 +79,12 @@ class GatewayEntry(NamedTuple):
     trusted: tuple[str, ...] = ()
 
 
-# A Middleware, another object, or an annotation with its value.
-_FILTER = re.compile(r"[\w.-]+@\w+|[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+", re.DOTALL)
+# A Middleware, another object or a part of it, an annotation with its value, or a proxy's class.
+_FILTER = re.compile(
+    r"[\w.-]+@\w+|(ExternalAuth on )?[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+"
+    r"|(Ingress|Gateway)Class [\w./-]+",
+    re.DOTALL,
+)
 _TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
 _READERS: Mapping[str, readers.Reader[Any]] = {
     "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
@@ -115,7 +119,7 @@ class ControllerEntry(NamedTuple):
         service: `namespace/name:port` of the controller's Service.
         tunnel: Empty for `pic:defaultTunnel`.
         scheme: What Pangolin speaks to it; None leaves that to the port.
-        trusted: The unknown filters that let nobody in for having a local address.
+        trusted: The filters and unread proxies that let nobody in for having a local address.
     """
 
     class_name: str
@@ -349,7 +353,8 @@ class Settings:
         "What pic does with a host that only another controller's annotations protect. warn"
         " exposes the host with a warning, hold does not expose a new host or path, and ignore"
         " exposes it silently. With hold, a new host also waits for every unknown annotation with"
-        " pic's prefix. See migrating.md.",
+        " pic's prefix. The setting also applies to a proxy's external checks, and to a proxy"
+        " whose policies pic cannot read. See migrating.md.",
     )
     operator_limit: int = setting(
         20,
@@ -621,7 +626,8 @@ class Settings:
             "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel,"
             " target (routes or gateway), service (name:port, only with target gateway), scheme"
             " (http or https), status (require or ignore) and trusted (only with target gateway; a"
-            " list of middleware@provider, Kind namespace/name or annotation=value)",
+            " list of middleware@provider, Kind namespace/name, annotation=value or GatewayClass"
+            " name)",
         ),
         "The Gateways whose HTTPRoutes pic exposes. The first entry that matches applies.",
     )
@@ -631,7 +637,7 @@ class Settings:
             readers.list_of(_controller),
             "a list of maps with class, service (namespace/name:port), and optionally tunnel,"
             " scheme (http or https) and trusted (a list of middleware@provider, Kind"
-            " namespace/name or annotation=value)",
+            " namespace/name, annotation=value or IngressClass name)",
         ),
         "Your ingress controllers. An Ingress of such a class goes out through its controller if"
         " its annotation pangolin.ingress.k8s.io/enabled is true. See"

@@ -285,17 +285,22 @@ _FILTER = _map(
 )
 
 
-def _backend_filters(value: object) -> object:
-    return _list(_FILTER)(value) if isinstance(value, list) else bool(value)
+def _list_or_flag(item: Projection) -> Projection:
+    """Return a projection of lists that keeps of another value whether it is set.
+
+    An older snapshot has only that flag in place of the list.
+    """
+    return lambda value: _list(item)(value) if isinstance(value, list) else bool(value)
 
 
+_MATCH = _with_others({"path": _fields("type", "value"), "headers": _list_or_flag(_fields("name"))})
 _ROUTE_RULE = _with_others(
     {
         "name": _scalar,
-        "matches": _list(_with_others({"path": _fields("type", "value")})),
+        "matches": _list(_MATCH),
         "filters": _list(_FILTER),
         "backendRefs": _list(
-            _with_others({**_REFERENCE, "weight": _scalar, "filters": _backend_filters})
+            _with_others({**_REFERENCE, "weight": _scalar, "filters": _list_or_flag(_FILTER)})
         ),
     }
 )

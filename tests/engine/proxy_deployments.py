@@ -38,7 +38,7 @@ MIDDLEWARES = {
 }
 
 
-class _History:
+class ProxyHistory:
     """Leads a stack through the runs after which hosts are open, blocked, approved and held."""
 
     def __init__(self, old: World, target: str) -> None:
@@ -205,7 +205,7 @@ def deployed(commit: str, target: str) -> Iterator[World]:
     """Deploy with a release, and keep its servers running."""
     stack = f"proxies-{target}"
     with running(commit, stack, pangolin_for(stack)) as old:
-        history = _History(old, target)
+        history = ProxyHistory(old, target)
         history.install_proxies()
         history.ask_controllers()
         history.place_outside_the_ingress("list")

@@ -42,7 +42,7 @@ live: |
   kind: Gateway
   metadata: {name: public, namespace: edge, uid: uid-public}
   spec:
-    gatewayClassName: example
+    gatewayClassName: envoy
     listeners:
     - {name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}
   ---

@@ -21,7 +21,9 @@ from tests.support.memories import NOW
 
 TO_WEB = "http://web.apps.svc.cluster.local:80"
 EXPOSED, HELD = {HOST: "public"}, {HOST: "public (kept)"}
-THROUGH = {"gateway": "edge/public", "target": "gateway", "service": "proxy:80"}
+# pic cannot tell which program serves the class of `gateway()`.
+TRUSTED = {"trusted": ["GatewayClass any"]}
+THROUGH = {"gateway": "edge/public", "target": "gateway", "service": "proxy:80", **TRUSTED}
 
 
 def with_metadata(body: Object, **fields: object) -> Object:

@@ -149,9 +149,7 @@ def _nginx_annotations(route, ports):
 
 
 def _http_route(route):
-    path_type = {"Prefix": "PathPrefix", "Exact": "Exact", "regex": "RegularExpression"}[
-        route.match
-    ]
+    path_type = {"Exact": "Exact", "regex": "RegularExpression"}.get(route.match, "PathPrefix")
     backend = {"name": route.name, "port": 80}
     if route.place == "weighted":
         backend = {
@@ -160,6 +158,8 @@ def _http_route(route):
             "name": f"{route.name}-weighted",
         }
     rule = _http_rule(backend, route.path, path_type)
+    if route.match == "real-ip":
+        rule["matches"][0]["headers"] = [{"name": "X-Real-Ip", "value": TUNNEL}]
     if route.middleware and route.place in ("route", "backend"):
         reference = {"group": "traefik.io", "kind": "Middleware", "name": route.middleware}
         holder = rule if route.place == "route" else backend

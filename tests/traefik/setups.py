@@ -18,6 +18,7 @@ class Route:
         parent: Its class, or its Gateway.
         legacy: Whether the class is in the annotation.
         match: The type of its path, `default` for a default backend, or a rule of Traefik.
+            `real-ip` is a prefix that matches only the tunnel's `X-Real-Ip`.
         entry_point: For an HTTPRoute, the listener.
         place: Where it names its Middleware.
         nginx: The name of some annotations of ingress-nginx.
@@ -192,9 +193,8 @@ def _neighbour(dice, setup, number, source):
         )
     elif kind == HTTP_ROUTE:
         gateway = dice.choice(["public", "public", "internal", "internal", "foreign"])
-        route = replace(
-            route, parent=gateway, match=dice.sometimes(0.4, ["Exact", "regex"], "Prefix")
-        )
+        matches = ["Exact", "regex", "real-ip"]
+        route = replace(route, parent=gateway, match=dice.sometimes(0.6, matches, "Prefix"))
     else:
         route = replace(
             route,

@@ -23,6 +23,7 @@ WARNING = (
     "The controller sees every visitor with the address of the tunnel, which is inside the",
     "cluster. pic cannot see an address allow list in the controller's global configuration. Such",
     "a list, and any application that trusts private addresses, will trust every visitor.",
+    "pic reads the policies only of Traefik, ingress-nginx and Envoy Gateway.",
 )
 
 Entry = Mapping[str, str]

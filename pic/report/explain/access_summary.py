@@ -108,6 +108,8 @@ class AccessMethods:
                 found.append(f"may ask for its own login ({name})")
             elif check.filter.kind is FilterKind.EXTERNAL_CHECK:
                 found.append(f"lets another service decide who gets in ({name})")
+            elif check.filter.kind is FilterKind.UNREAD_PROXY:
+                found.append("may have policies that pic cannot read")
             elif (
                 check.filter.kind is FilterKind.UNKNOWN
                 and name not in virtual_host.missing_middlewares.values()

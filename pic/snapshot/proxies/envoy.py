@@ -7,7 +7,7 @@ The projection has dropped the harmless fields, so a field that is left over is 
 from collections.abc import Iterator
 
 from pic.core.json_values import Raw, mapping, maps, sequence, text
-from pic.model.proxies import Filter, FilterKind, coarse_ranges
+from pic.model.proxies import CERTIFICATE, Filter, FilterKind, coarse_ranges
 from pic.settings.kinds import POLICY_LOGINS
 from pic.snapshot.loose import part, word
 
@@ -36,7 +36,7 @@ def client_traffic(spec: Raw, title: str) -> Iterator[Filter]:
         validation = mapping(written, "spec.tls.clientValidation")
         default = "VerifyIfGiven" if validation.get("optional") is True else "RequireAndVerify"
         if (word(validation, "mode") or default) not in ("Request", "VerifyIfGiven"):
-            yield Filter(FilterKind.LOGIN, title, "asks for a client certificate")
+            yield Filter(FilterKind.ADDRESS_LIST, title, CERTIFICATE)
     yield from unknown_fields(spec, title, "tls")
 
 

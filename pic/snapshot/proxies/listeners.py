@@ -3,11 +3,9 @@
 from collections.abc import Iterator
 
 from pic.core.json_values import Raw, text
-from pic.model.proxies import Filter, FilterKind
+from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.snapshot.loose import maps_at, part, word
 from pic.snapshot.projection import ISTIO_TLS_MODE
-
-_CERTIFICATE = "asks for a client certificate"
 
 
 def filters(spec: Raw, title: str, gateway: Raw, gateway_title: str) -> Iterator[Filter]:
@@ -28,12 +26,12 @@ def filters(spec: Raw, title: str, gateway: Raw, gateway_title: str) -> Iterator
             continue
         if _is_required(_frontend(gateway, listener.get("port")).get("validation")):
             name = f"spec.tls.frontend on {gateway_title}"
-            yield Filter(FilterKind.LOGIN, name, _CERTIFICATE, section=section)
+            yield Filter(FilterKind.ADDRESS_LIST, name, CERTIFICATE, section=section)
         tls = part(listener, "tls")
         is_mutual = word(tls, "options", ISTIO_TLS_MODE) in ("MUTUAL", "ISTIO_MUTUAL")
         if is_mutual or _is_required(tls.get("frontendValidation")):
             name = f"listeners.tls on {title}"
-            yield Filter(FilterKind.LOGIN, name, _CERTIFICATE, section=section)
+            yield Filter(FilterKind.ADDRESS_LIST, name, CERTIFICATE, section=section)
 
 
 def _frontend(gateway: Raw, port: object) -> Raw:

@@ -8,7 +8,7 @@ from functools import partial
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, maps, text
 from pic.model.ingress import Gateway, Ingress, Requirement
-from pic.model.proxies import Filter, FilterKind
+from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.settings import kinds
 from pic.snapshot import parse
 from pic.snapshot.gateways.gateway import selector
@@ -175,7 +175,7 @@ class Policies:
         head = parent.source
         found = self.of(head)
         if parent.parent:
-            found += (it for it in self.of(gateway) if _needs_tls(it) and not it.section)
+            found += (it for it in self.of(gateway) if it.detail == CERTIFICATE and not it.section)
         else:
             found += self._of(kinds.GATEWAY_CLASS, "", head.class_name, {})
             if "istio" in controller:
@@ -184,13 +184,9 @@ class Policies:
                     found += self._of(_POD, namespace, "", labels)
         secure = [it.name for it in parent.listeners if it.protocol == "HTTPS"]
         for it in found:
-            if _needs_tls(it):
+            if it.detail == CERTIFICATE:
                 yield from (
                     replace(it, section=name) for name in secure if it.section in ("", name)
                 )
             else:
                 yield it
-
-
-def _needs_tls(found: Filter) -> bool:
-    return found.kind is FilterKind.LOGIN and found.name.startswith(kinds.CLIENT_POLICY)

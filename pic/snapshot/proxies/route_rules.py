@@ -1,7 +1,15 @@
 """Parses a rule of an HTTPRoute as its Gateway serves it. No I/O."""
 
 from pic.core.json_values import MalformedError, Raw, integer, maps, text
-from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule, Reference
+from pic.model.proxies import (
+    ADDRESS_HEADER,
+    Filter,
+    FilterKind,
+    MatchKind,
+    PathMatch,
+    ProxyRule,
+    Reference,
+)
 from pic.settings.kinds import SERVICE
 from pic.snapshot.loose import maps_at, part, word
 from pic.snapshot.projection import hashed
@@ -51,9 +59,12 @@ def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> Pro
             found.append(Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash))
         elif kind not in _HARMLESS_FILTERS:
             found.append(_unknown(kind or "a filter without a type", title))
+    matches = maps(body.get("matches"), "matches")
+    headers = (word(it, "name") for match in matches for it in maps_at(match, "headers"))
+    found += (Filter(FilterKind.ADDRESS_LIST, it) for it in headers if ADDRESS_HEADER.fullmatch(it))
     return ProxyRule(
         name=word(body, "name"),
-        paths=tuple(map(_path, maps(body.get("matches"), "matches") or [{}])),
+        paths=tuple(map(_path, matches or [{}])),
         extensions=tuple(extensions),
         backends=tuple(_backend(it, namespace) for it in backends),
         filters=tuple(found),

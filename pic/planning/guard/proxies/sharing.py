@@ -12,7 +12,6 @@ from dataclasses import replace
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
-from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
@@ -24,7 +23,13 @@ from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, still
 from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import exposure, strangers
-from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts, mark_of
+from pic.planning.hosts.proxies.virtual_hosts import (
+    UNVERIFIED,
+    RouteFilter,
+    VirtualHost,
+    VirtualHosts,
+    mark_of,
+)
 from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
@@ -429,8 +434,8 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
     the answer is False.
     """
     route = route_filter.route
-    # An external check is no reason to block a host.
-    if route_filter.filter.kind is FilterKind.EXTERNAL_CHECK:
+    # An external check or an unread proxy is no reason to block a host.
+    if route_filter.filter.kind in UNVERIFIED:
         return False
     # pic cannot tell if the filter may not apply (`doubt`), or if the register lacks the routes. It
     # lacks them after an earlier release, and after a run that could not list their kind.

@@ -11,7 +11,7 @@ from pic.core import wording
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
-from pic.model.proxies import ELSEWHERE, FilterKind
+from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.merged_host import MergedHost
 from pic.planning.hosts.proxies import assignment, filters
@@ -21,6 +21,11 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.settings.parse import ForeignProtection
 
 _DENY_ALL = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
+_NO_CERTIFICATES = (
+    "Pangolin ends TLS, so a visitor's certificate never gets there. The proxy refuses everyone"
+    " over HTTPS, and may check nobody over HTTP. Remove that requirement, and use a login in"
+    " Pangolin"
+)
 
 
 class ProxyExposure:
@@ -88,11 +93,14 @@ def list_notice(
 
     `fate` is "is blocked" or "is not exposed". The message names only the first of `lists`.
     """
-    message = (
-        f"{virtual_host.host} {fate}, because {lists[0]}. The {virtual_host.proxy.noun} sees only"
-        " the address of the tunnel, so the list cannot tell a stranger from a local visitor. Add a"
-        f" login that no allow rule skips, or move the list into rules that end with {_DENY_ALL}"
+    why = (
+        f"The {virtual_host.proxy.noun} sees only the address of the tunnel, so the list cannot"
+        " tell a stranger from a local visitor. Add a login that no allow rule skips, or move the"
+        f" list into rules that end with {_DENY_ALL}"
     )
+    if lists[0].filter.detail == CERTIFICATE:
+        why = _NO_CERTIFICATES
+    message = f"{virtual_host.host} {fate}, because {lists[0]}. {why}"
     route = lists[0].route
     # The route names no class or Gateway of this proxy, so explain why it counts.
     if route.source and not assignment.is_own(route, virtual_host.proxy):
@@ -171,7 +179,9 @@ def _filter_notices(
         # two IPv6 ranges are left out, because they admit no IPv4 pod.
         refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{it}, which must admit the address of the tunnel's pod"
-        if refuses_pods:
+        if it.filter.detail == CERTIFICATE:
+            message, refuses_pods = f"{it}. {_NO_CERTIFICATES}", True
+        elif refuses_pods:
             message = (
                 f"{it}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
                 " probably refuse every visitor. Add the address of the tunnel's pod to the list"

@@ -10,7 +10,7 @@ from pic.planning.hosts.proxies import middlewares
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.middlewares import Middlewares
 from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
-from pic.planning.hosts.proxies.software import ENVOY, NGINX, TABLES, TRAEFIK, Software
+from pic.planning.hosts.proxies.software import NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
 from pic.planning.sources.foreign import values
 from pic.settings.kinds import MIDDLEWARE, POLICY
@@ -18,7 +18,6 @@ from pic.settings.parse import ForeignProtection, Settings
 
 # It rewrites a path, answers by itself, or adds credentials for the backend.
 _HARMLESS_EXTENSION = ("gateway.envoyproxy.io", "HTTPRouteFilter")
-_ENVOY_POLICY_KINDS = (POLICY, "ClientTrafficPolicy")
 
 
 class Filters:
@@ -28,23 +27,40 @@ class Filters:
         self.middlewares = Middlewares(snapshot.middlewares)
         self._traefik_services = snapshot.traefik_services
         self._services = snapshot.services_by_key()
-        self._unlisted_needs_approval = settings.foreign_protection is ForeignProtection.HOLD
+        self._foreign_protection = settings.foreign_protection
+        self._has_cluster = bool(snapshot.cluster_id)
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
         """Return the filters of a route, without those that are harmless.
 
         An `UNLISTED` filter, such as an annotation that pic does not know, only causes a warning.
-        With `foreignProtection: hold` it becomes `UNKNOWN`, which needs an approval.
+        With `foreignProtection: hold` it becomes `UNKNOWN`, which needs an approval. At a proxy
+        that pic does not understand, it is left out, because `of_proxy` says the same.
         """
         found = []
         for it in dict.fromkeys(self._all_filters(route, proxy)):
-            if it.kind is FilterKind.HARMLESS:
+            is_unlisted = it.kind is FilterKind.UNLISTED
+            if it.kind is FilterKind.HARMLESS or (is_unlisted and proxy.unread):
                 continue
-            if it.kind is FilterKind.UNLISTED and self._unlisted_needs_approval:
+            if is_unlisted and self._foreign_protection is ForeignProtection.HOLD:
                 found.append(replace(it, kind=FilterKind.UNKNOWN))
             else:
                 found.append(it)
         return tuple(found)
+
+    def of_proxy(self, proxy: Proxy) -> Filter | None:
+        """Return the filter that stands for the policies of a proxy that pic cannot read, or None.
+
+        Files often lack the class of a proxy that pic understands in the cluster. The filter is
+        then `UNLISTED`, so that a review warns, but asks for no approval that nobody will need.
+        """
+        unread = proxy.unread
+        if unread is None or self._foreign_protection is ForeignProtection.IGNORE:
+            return None
+        if unread.controller or self._has_cluster:
+            return Filter(FilterKind.UNREAD_PROXY, unread.title, content=unread.controller)
+        detail = "is not in the files. pic may be unable to read the policies of its proxy"
+        return Filter(FilterKind.UNLISTED, unread.title, detail)
 
     def middlewares_of(self, route: ProxyRoute) -> Iterator[str]:
         """Yield the full names of the Middlewares that Traefik looks up for a route.
@@ -66,30 +82,25 @@ class Filters:
     def _all_filters(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
         """Yield every filter from a route's annotations, rules, backends and policy objects.
 
-        Harmless filters are included. A login is marked as unsure wherever the proxy's program may
-        ignore it, so that pic does not rely on it.
+        Harmless filters are included. A login that Traefik ignores is marked as such, so that pic
+        does not rely on it.
         """
         software = route.software
         if route.about.kind == names.INGRESS and not route.class_name:
             # An Ingress without a class goes by the proxy's program. Prefer one other than nginx,
             # since Traefik can also serve the class of nginx, and then reads its own annotations.
             software = next((it for it in proxy.software if it.name != NGINX), software)
-        annotated = self._annotated(route.annotations, "router.middlewares", software)
-        if route.about.kind == names.INGRESS:
-            yield from annotated
-        elif software.name not in (TRAEFIK, NGINX):
-            # Few proxies read their annotations on other kinds than Ingresses.
-            yield from map(_login_as_unsure, annotated)
+        # These two read their annotations only on Ingresses.
+        if route.about.kind == names.INGRESS or software.name not in (TRAEFIK, NGINX):
+            yield from self._annotated(route.annotations, "router.middlewares", software)
         for rule in self._with_nested(route.rule):
             yield from rule.filters
             for extension in rule.extensions:
-                yield from self._extension(extension, software)
+                yield from self._extension(extension)
             for backend in rule.backends:
                 yield from self._backend(backend, software)
         for it in _of_attached_policies(route):
-            # Only Envoy Gateway applies its own kinds of policy.
-            is_ignored = it.name.startswith(_ENVOY_POLICY_KINDS) and software.name != ENVOY
-            yield _login_as_unsure(it) if is_ignored or not software.name else it
+            yield _as_ignored(it) if software.name == TRAEFIK else it
 
     def _annotated(
         self, annotations: Mapping[str, str | None], middlewares_key: str, software: Software
@@ -97,13 +108,12 @@ class Filters:
         """Return the filters that annotations add under a proxy, including its Middlewares.
 
         `middlewares_key` is the Traefik annotation that lists Middlewares. An empty `software.name`
-        means an unknown program. Then the annotations of all programs count, and pic relies on no
-        login.
+        means an unknown program. Then the annotations of all programs count.
         """
         found = list(keys.of(annotations, software.tables))
         if software.name in ("", TRAEFIK):
             found += self.middlewares.filters(of_traefik(annotations, middlewares_key))
-        return found if software.name else [_login_as_unsure(it) for it in found]
+        return found
 
     def _with_nested(self, rule: ProxyRule) -> Iterator[ProxyRule]:
         """Yield a rule, and the rule of each TraefikService among its backends, at any depth."""
@@ -120,15 +130,13 @@ class Filters:
                 unread = ProxyRule(filters=(Filter.unread(_title(it)),))
                 waiting.append(self._traefik_services.get((it.namespace, it.name), unread))
 
-    def _extension(self, reference: Reference, software: Software) -> Iterator[Filter]:
+    def _extension(self, reference: Reference) -> Iterator[Filter]:
         """Yield the filters of a Middleware or another ExtensionRef that a rule names.
 
-        A login in a Middleware is sure only if the proxy is Traefik. Any other extension is an
-        unknown filter, except Envoy Gateway's harmless HTTPRouteFilter.
+        Any other extension is an unknown filter, except Envoy Gateway's harmless HTTPRouteFilter.
         """
         if reference.kind == MIDDLEWARE and reference.group.startswith(TRAEFIK):
-            for it in self.middlewares.filters([middlewares.full_name(reference)]):
-                yield it if software.name == TRAEFIK else _login_as_unsure(it)
+            yield from self.middlewares.filters([middlewares.full_name(reference)])
         elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
             yield Filter.unread(_title(reference))
 
@@ -142,7 +150,7 @@ class Filters:
         if reference.kind != names.SERVICE or service is None or not service.foreign:
             return
         for it in self._annotated(dict(service.foreign), "service.middlewares", software):
-            yield it if software.kind == names.INGRESS else _login_as_unsure(it)
+            yield it if software.kind == names.INGRESS else _as_ignored(it)
 
 
 def asked_lists(route: ProxyRoute) -> list[Filter]:
@@ -159,8 +167,7 @@ def _of_attached_policies(route: ProxyRoute) -> Iterator[Filter]:
     """Yield the filters from policy objects, like a SecurityPolicy, in front of an HTTPRoute.
 
     Such an object is attached to the route, its Gateway or its ListenerSet. The annotations of the
-    Gateway and the ListenerSet count too, but their logins are marked as unsure. Other kinds of
-    routes yield nothing.
+    Gateway and the ListenerSet count too. Other kinds of routes yield nothing.
     """
     if route.source is None or route.listener is None:
         return
@@ -175,10 +182,10 @@ def _of_attached_policies(route: ProxyRoute) -> Iterator[Filter]:
             is_replaced = has_security_policy and is_check and it.name.startswith(POLICY)
             if it.section in ("", route.listener.spec.name) and not is_replaced:
                 yield it
-        yield from map(_login_as_unsure, keys.of(parent.annotations, route.software.tables))
+        yield from keys.of(parent.annotations, route.software.tables)
 
 
-def _login_as_unsure(found: Filter) -> Filter:
+def _as_ignored(found: Filter) -> Filter:
     """Return a login as a filter that pic does not rely on, since the proxy may ignore it.
 
     The kind `UNLISTED` causes a warning, and does not count as a protection. Any other filter is
@@ -203,7 +210,7 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
     and the hash of that value must be the filter's `content`. An address list or a login never
     counts.
     """
-    if found.kind not in (FilterKind.UNKNOWN, FilterKind.UNLISTED, FilterKind.EXTERNAL_CHECK):
+    if found.kind in (FilterKind.ADDRESS_LIST, FilterKind.LOGIN):
         return False
     # The two names are equal for a Middleware or another object, and differ for an annotation.
     if trusted_name(found) == found.name:
@@ -218,10 +225,10 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
 def trusted_name(found: Filter) -> str:
     """Return what a user must add to the setting `trusted` to accept a filter, or else "".
 
-    For a Middleware (`apps-auth@kubernetescrd`) or another object (`Kind namespace/name`), that is
-    its name. For an annotation, it is `prefix/key=VALUE`. No other filter can be trusted.
+    For a Middleware (`apps-auth@kubernetescrd`), a class or another object (`Kind namespace/name`),
+    that is its name. For an annotation, it is `prefix/key=VALUE`. No other filter can be trusted.
     """
-    if "@" in found.name:
+    if "@" in found.name or found.name.startswith(("IngressClass ", "GatewayClass ")):
         return found.name
     if "/" not in found.name:
         return ""

@@ -52,6 +52,11 @@ class Proxy:
         return "ingress controller" if self.classes else "Gateway"
 
     @property
+    def unread(self) -> Software | None:
+        """The first program whose policies pic cannot read; None if it understands them all."""
+        return next((it for it in self.software if it.title and not it.is_understood), None)
+
+    @property
     def setting(self) -> str:
         """The name of the setting that configures the proxy."""
         return wording.setting("controllers") if self.classes else wording.setting("gateways")
@@ -128,8 +133,10 @@ class ProxyIndex:
         )
 
     def _software(self, gateway: Gateway | None) -> Software:
-        """Return the program that serves a Gateway; an unknown program for None."""
-        return self._classes.of_gateway(gateway.source.class_name if gateway else "")
+        """Return the program that serves a Gateway; an unknown one without a class for None."""
+        if gateway is None:
+            return Software("", names.HTTP_ROUTE)
+        return self._classes.of_gateway(gateway.source.class_name)
 
     def _gateway_settings(self, gateway: Ref) -> GatewayEntry | None:
         """Return a Gateway's settings in `pic:gateways`; None unless they say `target: gateway`."""

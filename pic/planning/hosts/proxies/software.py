@@ -1,10 +1,13 @@
 """Tells which program, such as Traefik or nginx, serves an IngressClass or a GatewayClass."""
 
+from dataclasses import field
+
 from pic.core.frozen import frozen
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import foreign_annotations, peers
 from pic.planning.sources.foreign.table import Controller
+from pic.settings.kinds import GATEWAY_CLASS, INGRESS_CLASS
 
 TRAEFIK, NGINX, ENVOY, CILIUM = "traefik", "nginx", "envoy", "cilium"
 INGRESS_ROUTE = "IngressRoute"
@@ -34,11 +37,22 @@ class Software:
         name: The program's name in pic's annotation tables; empty if pic does not know it.
         kind: The kind of the routes of the class.
         controller: The controller name in the class object; empty if pic has no such object.
+        title: The class as messages and `trusted` name it, such as `GatewayClass istio`.
     """
 
     name: str
     kind: str
     controller: str = ""
+    title: str = field(default="", compare=False)
+
+    @property
+    def is_understood(self) -> bool:
+        """Whether it is Traefik, ingress-nginx or Envoy Gateway, whose policies pic can read."""
+        # A Gateway of "nginx" and an Ingress of "envoy" belong to other programs.
+        return self.name == TRAEFIK or (self.name, self.kind) in (
+            (NGINX, INGRESS),
+            (ENVOY, HTTP_ROUTE),
+        )
 
     @property
     def tables(self) -> tuple[Controller, ...]:
@@ -93,8 +107,9 @@ def _software(class_name: str, kind: str, controller: str) -> Software:
     The program's name is empty if pic does not recognise it, or if the class's name suggests
     several programs.
     """
+    title = f"{INGRESS_CLASS if kind == INGRESS else GATEWAY_CLASS} {class_name}"
     if controller:
         known = (name for part, name in _BY_CONTROLLER.items() if part in controller)
-        return Software(next(known, ""), kind, controller)
+        return Software(next(known, ""), kind, controller, title)
     named = [it for it in (TRAEFIK, NGINX, ENVOY) if it in class_name]
-    return Software(named[0] if len(named) == 1 else "", kind)
+    return Software(named[0] if len(named) == 1 else "", kind, title=title)

@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from functools import lru_cache
 
 from pic.core.frozen import frozen
-from pic.model.proxies import MatchKind, PathMatch
+from pic.model.proxies import ADDRESS_HEADER, MatchKind, PathMatch
 
 _AND, _OR, _NOT = "&&", "||", "!"
 _UNREADABLE = "unreadable"
@@ -33,8 +33,6 @@ _MATCHERS = frozenset(
         _UNREADABLE,
     }
 )
-# Traefik writes the client's address into these before it chooses a route.
-_ADDRESS_HEADERS = ("x-real-ip", "x-forwarded-for")
 _TOKEN = re.compile(r'`[^`]*`|"(?:[^"\\`]|\\\\)*"|\w+|&&|\|\||\S')
 _NAMED_HOST = re.compile(r"""\bhost\(\s*[`"']?([\w.*-]+)(?![\w.*-]|[`"']?\s*,)""", re.IGNORECASE)
 _MAX_DEPTH = 30
@@ -170,7 +168,7 @@ def checks_address(term: Term) -> bool:
 def _is_address_test(matcher: Term) -> bool:
     """Say whether a matcher tests the client's address, by `ClientIP` or by a header with it."""
     if matcher.name in _HEADER_MATCHERS:
-        return matcher.arguments[0].lower() in _ADDRESS_HEADERS
+        return bool(ADDRESS_HEADER.fullmatch(matcher.arguments[0]))
     return matcher.name == "clientip"
 
 

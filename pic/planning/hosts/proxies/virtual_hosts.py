@@ -12,7 +12,7 @@ from pic.model.notices import Reason, Ref, Stop, digest_of
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
 from pic.model.problems import HostProblem, Link, ReadyState
-from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch
+from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
 from pic.planning.hosts.proxies import assignment, strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy
 from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
@@ -25,6 +25,7 @@ from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import ForeignProtection, Settings
 
+UNVERIFIED = (FilterKind.UNREAD_PROXY, FilterKind.EXTERNAL_CHECK)
 _MOST_DEFAULTS = 8
 _SERVED_ELSEWHERE_DOUBT = (
     "It seems to be served at another address or port, but by the same controller"
@@ -100,8 +101,10 @@ class RouteFilter:
 
         An address list that may not apply (`doubt`) does not count. Neither does an `UNLISTED`
         filter, which is an annotation that pic does not know, or a login that the proxy may ignore.
+        Nor does an unread proxy, at which pic has seen no protection.
         """
-        return not self.doubt and self.filter.kind is not FilterKind.UNLISTED
+        unseen = (FilterKind.UNLISTED, FilterKind.UNREAD_PROXY)
+        return not self.doubt and self.filter.kind not in unseen
 
     @property
     def token(self) -> str:
@@ -112,9 +115,11 @@ class RouteFilter:
         title, found = self.route.about.title, self.filter
         if found.kind is FilterKind.EXTERNAL_CHECK:
             return f"{title} has {found.name}, which lets another service decide who gets in"
-        if found.kind is not FilterKind.ADDRESS_LIST:
-            return f"{title} has {found.name}, which {found.detail or 'pic does not know'}"
-        words = f"{title} is behind the address allow list {found.name}"
+        if found.kind is FilterKind.UNREAD_PROXY:
+            return f"pic cannot read the policies of the proxy that serves {found.name}"
+        words = f"{title} has {found.name}, which {found.detail or 'pic does not know'}"
+        if found.kind is FilterKind.ADDRESS_LIST and not found.detail:
+            words = f"{title} is behind the address allow list {found.name}"
         return f"{words}. {self.doubt}" if self.doubt else words
 
 
@@ -128,7 +133,7 @@ class VirtualHost:
         logins: The routes at which the proxy surely asks for a login, with the logins' names.
         missing_middlewares: The name of a Middleware that does not exist, by the object in
             `outages` that uses it.
-        foreign_protection: The setting that says what an external check needs.
+        foreign_protection: The setting that says what the filters of `unverified` need.
     """
 
     host: str
@@ -172,12 +177,12 @@ class VirtualHost:
         return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
 
     def unverified(self, policy: AccessPolicy) -> list[RouteFilter]:
-        """Return the external checks that strangers can reach, and that nobody vouches for.
+        """Return the external checks and the unread proxy that strangers can reach, unless trusted.
 
         They cause a warning. With `foreignProtection: hold` they need an approval instead, but
         unlike an unknown filter they never block a host.
         """
-        return self.open_to_strangers(FilterKind.EXTERNAL_CHECK, policy)
+        return [it for kind in UNVERIFIED for it in self.open_to_strangers(kind, policy)]
 
     def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters for which pic cannot tell whether they keep strangers out.
@@ -263,6 +268,7 @@ class VirtualHosts:
                 *self._route_filters(served_routes, proxy),
                 *self._lists_elsewhere(unserved_routes, proxy),
                 *self._ignored_lists(served_routes, proxy),
+                *self._unread_policies(host, routes, proxy),
             ],
             outages={it.about: why for it in routes if (why := self._outage_of(it, proxy))},
             # A bare route has no backend.
@@ -363,6 +369,16 @@ class VirtualHosts:
             paths = (EVERY_PATH,) if it.whole_host or has_expressions else route.rule.paths
             yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
 
+    def _unread_policies(
+        self, host: str, routes: Sequence[ProxyRoute], proxy: Proxy
+    ) -> Iterator[RouteFilter]:
+        """Yield one filter for the whole host, if pic cannot read the policies of its proxy."""
+        if routes and (found := self._filters.of_proxy(proxy)):
+            # It stands before a route for every path, so that an approval outlasts a new path.
+            rule = ProxyRule(paths=(EVERY_PATH,))
+            route = ProxyRoute(routes[0].about, host, rule, routes[0].software)
+            yield RouteFilter(route, found, rule.paths, is_trusted=is_trusted(found, proxy))
+
     def _lists_elsewhere(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         """Yield the address lists of the routes that another proxy probably serves.
 
@@ -393,8 +409,10 @@ class VirtualHosts:
         """Yield each object whose paths surely have a login at the proxy, with the logins' names.
 
         A route's login does not count if another route, which has no login, may answer at the same
-        paths.
+        paths. No login counts at a proxy that pic does not understand.
         """
+        if proxy.unread:
+            return
         with_login: dict[ProxyRoute, list[str]] = {}
         for route in routes:
             found = self._filters_of(route, proxy)

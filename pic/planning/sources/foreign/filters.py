@@ -7,8 +7,8 @@ for what a snapshot keeps of the annotations.
 from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 
-from pic.model.proxies import Filter, FilterKind
-from pic.planning.sources.foreign import foreign_annotations, nginx, peers, proxies, values
+from pic.model.proxies import CERTIFICATE, Filter, FilterKind
+from pic.planning.sources.foreign import foreign_annotations, nginx, peers, values
 from pic.planning.sources.foreign.snippets import SnippetCheck
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
@@ -19,13 +19,21 @@ _FILTER_KIND_BY_CHECK = {
     SnippetCheck.EXTERNAL: FilterKind.EXTERNAL_CHECK,
     SnippetCheck.UNLISTED: FilterKind.UNLISTED,
     SnippetCheck.UNKNOWN: FilterKind.UNKNOWN,
+    SnippetCheck.CERTIFICATE: FilterKind.ADDRESS_LIST,
     SnippetCheck.ADDRESS: FilterKind.ADDRESS_LIST,
+}
+# A snapshot stores each of these annotations as a login, so only the name tells what it checks.
+_CHECK_BY_NAME = {
+    "auth-url": SnippetCheck.EXTERNAL,
+    "auth-uri": SnippetCheck.EXTERNAL,
+    "oauth": SnippetCheck.EXTERNAL,
+    "auth-tls-secret": SnippetCheck.CERTIFICATE,
 }
 _WHOLE_HOST_NAMES = (
     *("server-snippet", "frontend-config-snippet", "config-frontend", "cr-frontend"),
     *("auth-tls-", "client-ca", "router.tls.options", "route-acl", "skipper-routes"),
 )
-_EXTERNAL_CHECK_NAMES = ("auth-url", "auth-uri", "oauth")
+_SATISFY_ANY = ("nginx.ingress.kubernetes.io/satisfy", "any")
 _NGINX_ALLOW_LISTS = ("whitelist-source-range", "allowlist-source-range")
 
 
@@ -38,6 +46,10 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
     """
     found = []
     for controller, row, value in _read(annotations, controllers):
+        if (row.key, value) == _SATISFY_ANY:
+            # The list may be in the controller's ConfigMap, which pic does not read.
+            detail = "lets the addresses of any allow list skip the login"
+            found.append(Filter(FilterKind.UNKNOWN, row.key, detail, values.content(value)))
         if row.harmless or row.key in (
             foreign_annotations.MIDDLEWARES,
             foreign_annotations.SERVICE_MIDDLEWARES,
@@ -46,15 +58,14 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
         if row.listed and not foreign_annotations.asks(row.topic, value):
             continue
         summary = values.summary(controller, row, value)
-        kind = _FILTER_KIND_BY_CHECK.get(summary.check)
-        if kind is None:
-            continue
-        if kind is FilterKind.LOGIN:
+        check = summary.check
+        if check is SnippetCheck.LOGIN:
             if not _asks_for_login(row, annotations, controllers):
                 continue
-            # A snapshot stores each of these as a login, so the key tells them apart.
-            if _name(row) in _EXTERNAL_CHECK_NAMES:
-                kind = FilterKind.EXTERNAL_CHECK
+            check = _CHECK_BY_NAME.get(_name(row), check)
+        kind = _FILTER_KIND_BY_CHECK.get(check)
+        if kind is None:
+            continue
         # In F5's nginx, the other Ingresses of a host inherit from the one marked "master".
         is_master = (
             controller is nginx.F5_NGINX
@@ -62,7 +73,7 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
         )
         # A snippet `escapes` if it closes its own block, and so reaches the other routes.
         whole_host = is_master or summary.escapes or _name(row).startswith(_WHOLE_HOST_NAMES)
-        detail, content = _detail(row, kind), values.content(value)
+        detail, content = _detail(row, check), values.content(value)
         found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
     return tuple(found)
 
@@ -174,34 +185,30 @@ def _asks_for_login(
 
     if not applying or has("ssl-passthrough"):
         return False
-    if name.startswith("auth-tls-"):
+    if row.topic is Topic.CERTIFICATE:
         verify_client = value_of("auth-tls-verify-client")
         is_required = not verify_client or foreign_annotations.asks(
             Topic.CERTIFICATE, verify_client
         )
         return name == "auth-tls-secret" and is_required
-    if name == "client-ca":
-        # HAProxy's controller reads it only in its ConfigMap.
-        return False
     if value_of("satisfy") == "any" and any(map(value_of, _NGINX_ALLOW_LISTS)):
         return False
-    needs_type_and_secret = all(it in (nginx.INGRESS_NGINX, proxies.HAPROXY) for it in applying)
-    if row.topic is Topic.BASIC and needs_type_and_secret:
+    if row.topic is Topic.BASIC and applying == [nginx.INGRESS_NGINX]:
         return name == "auth-type" and has("auth-secret")
-    return value_of("auth-on-unauthenticated-request") != "allow"
+    return True
 
 
-def _detail(row: AnnotationRow, kind: FilterKind) -> str:
+def _detail(row: AnnotationRow, check: SnippetCheck) -> str:
     """Return the end of the sentence "ANNOTATION, which …" for a filter; empty for none.
 
-    `row` is the annotation's entry in pic's table, or a guess if it is not `listed`. A login or a
-    plain list of allowed addresses needs no explanation.
+    `row` is the annotation's entry in pic's table, or a guess if it is not `listed`. A login or an
+    address list needs no explanation.
     """
     if not row.listed:
         return "pic does not know"
-    if kind is FilterKind.ADDRESS_LIST and row.topic is not Topic.ALLOWED:
-        return "tests the visitor's address"
-    if kind is not FilterKind.UNKNOWN:
+    if check is SnippetCheck.CERTIFICATE:
+        return CERTIFICATE
+    if check is not SnippetCheck.UNKNOWN:
         return ""
     if row.topic is Topic.SNIPPET:
         return "has configuration that pic does not understand"

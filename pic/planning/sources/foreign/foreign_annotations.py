@@ -60,7 +60,6 @@ _VERBATIM = frozenset(
         "nginx.ingress.kubernetes.io/canary",
         "nginx.ingress.kubernetes.io/satisfy",
         "ingress.kubernetes.io/satisfy",
-        "alb.ingress.kubernetes.io/auth-on-unauthenticated-request",
         "ingress.cilium.io/loadbalancer-mode",
     }
 )

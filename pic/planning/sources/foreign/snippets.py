@@ -25,6 +25,7 @@ class SnippetCheck(StrEnum):
     EXTERNAL = "external"
     UNLISTED = "unlisted"
     UNKNOWN = "unknown"
+    CERTIFICATE = "certificate"
     ADDRESS = "address"
 
 
@@ -96,7 +97,7 @@ _LOGINS = {
     "auth_basic": SnippetCheck.LOGIN,
     "auth_jwt": SnippetCheck.LOGIN,
     "auth_request": SnippetCheck.EXTERNAL,
-    "ssl_verify_client": SnippetCheck.LOGIN,
+    "ssl_verify_client": SnippetCheck.CERTIFICATE,
 }
 
 

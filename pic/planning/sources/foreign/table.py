@@ -89,7 +89,7 @@ class Topic(StrEnum):
 # login. A row that names or holds configuration which could do so needs another topic.
 _HARMLESS = frozenset(
     {
-        *(Topic.DENIED, Topic.FIREWALL, Topic.LIMITS, Topic.HEADERS, Topic.HOST_HEADER),
+        *(Topic.FIREWALL, Topic.LIMITS, Topic.HEADERS, Topic.HOST_HEADER),
         *(Topic.REGEX, Topic.REWRITE, Topic.HOST, Topic.REDIRECT, Topic.ROUTING, Topic.CANARY),
         *(Topic.SCHEME, Topic.PASSTHROUGH, Topic.SERVER_NAME, Topic.TLS, Topic.HTTPS),
         *(Topic.VISITORS_HOST, Topic.HEALTH, Topic.PORTS, Topic.TUNING, Topic.STICKY),

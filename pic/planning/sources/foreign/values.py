@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.model.proxies import coarse_ranges
-from pic.planning.sources.foreign import nginx, proxies, snippets
+from pic.planning.sources.foreign import nginx, snippets
 from pic.planning.sources.foreign.snippets import SnippetCheck, Summary
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
@@ -21,11 +21,7 @@ _STORED_FORM = re.compile(
 )
 _NO_HASH = "0" * 32
 _LOGIN_TOPICS = frozenset({Topic.LOGIN, Topic.BASIC, Topic.CERTIFICATE})
-_AUTH_TYPES = {
-    nginx.INGRESS_NGINX.prefixes[0]: ("basic", "digest"),
-    **dict.fromkeys(proxies.HAPROXY.prefixes[:2], ("basic-auth",)),
-    proxies.APISIX.prefixes[0]: ("basicAuth", "keyAuth"),
-}
+_NGINX_AUTH_TYPE = "nginx.ingress.kubernetes.io/auth-type"
 # These two patterns only make a verdict stricter. What they miss is still not harmless.
 _TESTS_ADDRESS = re.compile(
     r"""^[ \t]*SecRule[ \t]+"?REMOTE_ADDR"?[ \t]+"?! | \b(ClientIP|Source|SourceFromLast)\(
@@ -86,14 +82,13 @@ def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
         found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
         return replace(found, ranges=_ranges(found.ranges))
     if row.topic in _LOGIN_TOPICS:
-        # Only the key `PREFIX/auth-type` finds valid values here. Other logins take any value.
-        valid_types = _AUTH_TYPES.get(row.key.removesuffix("auth-type"))
-        return Summary(
-            SnippetCheck.LOGIN
-            if valid_types is None or text in valid_types
-            else SnippetCheck.UNKNOWN
-        )
-    return Summary(SnippetCheck.ADDRESS if _TESTS_ADDRESS.search(text) else SnippetCheck.UNKNOWN)
+        is_invalid = row.key == _NGINX_AUTH_TYPE and text not in ("basic", "digest")
+        return Summary(SnippetCheck.UNKNOWN if is_invalid else SnippetCheck.LOGIN)
+    check = SnippetCheck.ADDRESS if _TESTS_ADDRESS.search(text) else SnippetCheck.UNKNOWN
+    if row.topic is Topic.DENIED:
+        # "!" takes a range out of the list, so `0.0.0.0/0,!10.0.0.0/8` admits only that range.
+        check = SnippetCheck.ADDRESS if "!" in text else SnippetCheck.NOTHING
+    return Summary(check)
 
 
 def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:

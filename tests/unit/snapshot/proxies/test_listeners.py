@@ -5,6 +5,7 @@ import pytest
 from dev.gateway_api.objects import gateway, listener, named, parent
 from tests.support.proxy_objects import PRIVATE, custom, parsed
 
+LIST = "address list"
 REQUIRED = {"validation": {"caCertificateRefs": [{"name": PRIVATE}]}}
 OPTIONAL = {"validation": {"mode": "AllowInsecureFallback"}}
 
@@ -29,15 +30,15 @@ def filters(*objects):
 def test_a_gateway_asks_for_certificates_by_port(frontend, sections):
     body = gateway(listener(), https(), https(8443), tls={"frontend": frontend})
 
-    assert filters(body) == [("login", it) for it in sections]
+    assert filters(body) == [(LIST, it) for it in sections]
 
 
 @pytest.mark.parametrize(
     ("fields", "kinds"),
     [
         ({"tls": {"certificateRefs": [{"name": PRIVATE}]}}, []),
-        ({"tls": {"frontendValidation": REQUIRED["validation"]}}, ["login"]),
-        ({"tls": {"options": {"gateway.istio.io/tls-terminate-mode": "MUTUAL"}}}, ["login"]),
+        ({"tls": {"frontendValidation": REQUIRED["validation"]}}, [LIST]),
+        ({"tls": {"options": {"gateway.istio.io/tls-terminate-mode": "MUTUAL"}}}, [LIST]),
         ({"filters": [{"type": PRIVATE}]}, ["unknown"]),
     ],
 )
@@ -50,5 +51,5 @@ def test_a_listener_set_asks_for_the_certificates_of_its_gateway():
     target = {"kind": "Gateway", "name": "public"}
     policy = custom("ClientTrafficPolicy", "edge/a", targetRef=target, tls={"clientValidation": {}})
 
-    assert filters(gateway(tls={"frontend": {"default": REQUIRED}}), more) == [("login", "p443")]
-    assert filters(gateway(), policy, more) == [("login", "p443")]
+    assert filters(gateway(tls={"frontend": {"default": REQUIRED}}), more) == [(LIST, "p443")]
+    assert filters(gateway(), policy, more) == [(LIST, "p443")]

@@ -90,7 +90,10 @@ def test_a_policy_of_istio(spec, expected):
     ("spec", "expected"),
     [
         ({"http3": {}, "timeout": {"http": {}}, "tls": {"minVersion": "1.2"}}, []),
-        ({"tls": {"clientValidation": {"caCertificateRefs": [PRIVATE]}}}, [("login", "https")]),
+        (
+            {"tls": {"clientValidation": {"caCertificateRefs": [PRIVATE]}}},
+            [("address list", "https")],
+        ),
         ({"tls": {"clientValidation": {"optional": True}}}, []),
         ({"tls": {"clientValidation": {"mode": "Request"}}}, []),
         ({"invented": 1}, [("unknown", "")]),

@@ -48,7 +48,11 @@ def test_an_extension_counts_on_a_rule_and_on_a_backend(body):
         (filtered("ExternalAuth", externalAuth={"http": {"path": PRIVATE}}), ["external check"]),
         (filtered("Invented", key=PRIVATE), ["unknown"]),
         (rule(invented=PRIVATE), ["unknown"]),
-        # Snapshot files of earlier releases have these two.
+        (rule(matches=[{"headers": [{"name": "x-forwarded-for"}]}]), ["address list"]),
+        (rule(matches=[{}, {"headers": [{"name": "True-Client-IP"}]}]), ["address list"]),
+        (rule(matches=[{"headers": [{"name": "X-Forwarded-Proto", "value": PRIVATE}]}]), []),
+        # Snapshot files of earlier releases have these three.
+        (rule(matches=[{"headers": True}]), []),
         (rule(filters=[{"type": "ExtensionRef"}]), ["unknown"]),
         (rule(backendRefs=[{**WEB, "filters": True}]), ["unknown"]),
     ],

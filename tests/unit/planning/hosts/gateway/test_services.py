@@ -18,7 +18,7 @@ from tests.support.installed_gateways import (
     traefik,
     with_address,
 )
-from tests.support.routes import EXPOSED, HELD, World, conditions, judged
+from tests.support.routes import EXPOSED, HELD, TRUSTED, World, conditions, judged
 from tests.support.wording import says
 
 ROUTE = judged(route(), conditions(observedGeneration=2))
@@ -48,7 +48,10 @@ IMITATIONS = [
 
 
 def through(targets="pangolin-api", **entry):
-    return World(targets=targets, gateways=[{"gateway": "edge/*", "target": "gateway", **entry}])
+    entry = {"gateway": "edge/*", "target": "gateway", **entry}
+    if entry["target"] == "gateway":
+        entry |= TRUSTED
+    return World(targets=targets, gateways=[entry])
 
 
 def way(scheme, port, namespace="edge"):

@@ -11,7 +11,6 @@ from pic.planning.sources.foreign.values import content
 N = "nginx.ingress.kubernetes.io/"
 T = "traefik.ingress.kubernetes.io/"
 SHARED = "ingress.kubernetes.io/"
-ALB = "alb.ingress.kubernetes.io/"
 LIST, LOGIN = FilterKind.ADDRESS_LIST, FilterKind.LOGIN
 UNKNOWN, UNLISTED = FilterKind.UNKNOWN, FilterKind.UNLISTED
 EXTERNAL = FilterKind.EXTERNAL_CHECK
@@ -39,17 +38,21 @@ CASES = [
     (
         "nginx",
         {f"{N}auth-url": "a", f"{N}allowlist-source-range": LAN, f"{N}satisfy": "any"},
-        [LIST],
+        [LIST, UNKNOWN],
     ),
     (
         "nginx",
         {f"{N}auth-url": "a", f"{N}allowlist-source-range": "0.0.0.0/0", f"{N}satisfy": "any"},
-        [],
+        [UNKNOWN],
     ),
+    ("nginx", {f"{N}auth-url": "a", f"{N}satisfy": "any"}, [EXTERNAL, UNKNOWN]),
+    ("nginx", {f"{N}auth-url": "a", f"{N}satisfy": "all"}, [EXTERNAL]),
+    ("nginx", {f"{N}auth-type": "ldap", f"{N}auth-secret": "users"}, [UNKNOWN]),
+    ("nginx", {f"{N}server-snippet": "ssl_verify_client on;"}, [LIST]),
     ("nginx", {f"{N}auth-url": "a", f"{N}ssl-passthrough": "true"}, []),
     ("nginx", {f"{N}auth-type": "basic", f"{N}auth-secret": "users"}, [LOGIN]),
     ("nginx", {f"{N}auth-secret": "users"}, []),
-    ("nginx", {f"{N}auth-tls-secret": "a/ca"}, [LOGIN]),
+    ("nginx", {f"{N}auth-tls-secret": "a/ca"}, [LIST]),
     ("nginx", {f"{N}auth-tls-secret": "a/ca", f"{N}auth-tls-verify-client": "optional"}, []),
     ("nginx", {f"{N}auth-tls-verify-client": "on"}, []),
     ("nginx", {f"{N}server-snippet": "location /data { deny all; }"}, []),
@@ -66,16 +69,17 @@ CASES = [
     ("traefik", {f"{T}router.Middlewares": "a@file", f"{T}router.entryPoints": "web"}, [UNKNOWN]),
     ("traefik", {f"{T}router.tls.options": "a@file"}, [UNKNOWN]),
     ("haproxy", {"haproxy.org/cr-backend": "a/b", "haproxy.org/client-ca": "a/b"}, [UNKNOWN]),
-    ("haproxy", {"haproxy.org/auth-type": "basic", "haproxy.org/auth-secret": "a"}, [UNKNOWN]),
+    ("haproxy", {"haproxy.org/auth-type": "basic-auth"}, [LOGIN]),
     ("haproxy", {"haproxy.org/route-acl": f"src {LAN}", f"{SHARED}allow-list": LAN}, [LIST, LIST]),
     ("haproxy-ingress", {f"{SHARED}auth-secret": "users"}, [LOGIN]),
     ("haproxy-ingress", {f"{SHARED}allowlist-source-range": "0.0.0.0/0,!192.0.2.1"}, [LIST]),
+    ("haproxy-ingress", {f"{SHARED}denylist-source-range": f"0.0.0.0/0,!{LAN}"}, [LIST]),
+    ("haproxy-ingress", {f"{SHARED}denylist-source-range": LAN}, []),
     ("haproxy-ingress", {f"{SHARED}config-backend": "timeout server 1h"}, []),
     ("kong", {"konghq.com/plugins": "off", "plugins.konghq.com": "a"}, [UNKNOWN, UNKNOWN]),
     ("f5-nginx", {"nginx.org/policies": "a"}, [UNKNOWN]),
     ("skipper", {"zalando.org/skipper-predicate": f'ClientIP("{LAN}")'}, [LIST]),
     ("skipper", {"zalando.org/skipper-predicate": 'Cookie("a", "b")'}, [UNKNOWN]),
-    ("alb", {f"{ALB}auth-type": "oidc", f"{ALB}auth-on-unauthenticated-request": "allow"}, []),
 ]
 
 

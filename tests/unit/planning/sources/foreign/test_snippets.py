@@ -31,6 +31,7 @@ NGINX = {
         "allow 0.0.0.0/0; deny all;",
     ],
     SnippetCheck.EXTERNAL: ["auth_request /check;", "auth_basic Staff; auth_request /check;"],
+    SnippetCheck.CERTIFICATE: ["ssl_verify_client on;", "include a; ssl_verify_client on;"],
     SnippetCheck.LOGIN: [
         'auth_basic "Staff"; auth_basic_user_file /users;',
     ],
