@@ -76,7 +76,7 @@ IN_PANGOLIN = HostKind(
     absent="Pangolin has no resource for the host",
     unfinished="",
     removed="goes offline",
-    deleted="Pangolin had no resource for it",
+    deleted="its resource was gone",
     disowned=(
         "its resource in Pangolin has another niceId now, so pic neither changes nor deletes"
         " it. Someone has renamed it, or restored Pangolin. If an Ingress asks for the host,"

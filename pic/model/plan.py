@@ -293,6 +293,7 @@ class LiveResource(HostOrPort):
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         lock_ids: The id of its password, PIN code and basic authentication, by lock.
         offered: Whether others made it, and `pic:takeOver` names its host.
+        refusal: Why pic does not take it over, although `pic:takeOver` names its host; else empty.
         kind: What its target makes of a host, and the words for that.
         is_observed: Whether pic has read what is in force, which only administrators can change.
             Otherwise it knows only what an object asks for, and tenants may have edited that.
@@ -312,6 +313,7 @@ class LiveResource(HostOrPort):
     pangolin_id: ResourceId = NO_ID
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     offered: bool = False
+    refusal: str = ""
 
     kind: ClassVar[HostKind] = OF_OPERATOR
     is_observed: ClassVar[bool] = False
@@ -581,6 +583,7 @@ class Resource(HostOrPort):
         unmanaged: The protection of others that its resource in Pangolin keeps.
         leaves: It is only imported so that the engine can delete it, and must get no other write.
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
+        losses: What its update deletes of the dashboard's settings, where no field shows that.
     """
 
     host: str
@@ -598,6 +601,7 @@ class Resource(HostOrPort):
     leaves: bool = field(default=False, compare=False)
     keeps_rename: bool = False
     proxy: ProxyEntry | None = None
+    losses: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def policy(self) -> AccessPolicy:

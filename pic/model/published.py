@@ -9,7 +9,7 @@ from dataclasses import field
 from enum import IntEnum
 
 from pic.core.frozen import frozen
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access import NO_ACCESS, Access, AccessRule
 from pic.model.backends import Backend
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import HostOrPort
@@ -179,6 +179,7 @@ class Detail:
         hides_users: Whether more users may pass than `access` has.
         role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
         forwarding: How a report words each setting that changes requests, by Pangolin's field.
+        disabled_rules: The rules that are not in force. They are read only if pic sets the rules.
     """
 
     enabled: bool
@@ -191,6 +192,7 @@ class Detail:
     role_ids: frozenset[int] = frozenset()
     user_ids: frozenset[str] = frozenset()
     forwarding: Mapping[str, str] = field(default_factory=dict)
+    disabled_rules: tuple[AccessRule, ...] = ()
 
 
 class DetailLevel(IntEnum):

@@ -289,8 +289,8 @@ class Reason(StrEnum):
         "The host belongs to another namespace or stack, or to a resource that this stack does"
         " not own.",
         lambda: (
-            "The message names the current owner. To keep a resource that was made in Pangolin's"
-            f" dashboard, add the host to {wording.setting('takeOver')} (Integration API only)."
+            "The message names the current owner. For a resource that was made in Pangolin's"
+            " dashboard, it also says what to do."
             " Otherwise remove the host from its owner, or use another host. If the owner gives"
             " the host up, the next Ingress gets it. A move between namespaces is held until you"
             " approve it. Another stack gives up a host only when it runs. If that stack will"
@@ -386,7 +386,7 @@ class Reason(StrEnum):
     LEFT_BEHIND = _warning(
         "LeftBehind",
         "A host belongs to the stack in pic:adoptFrom, or pic:takeOver names it, but no Ingress"
-        " of this stack gets the host.",
+        " of this stack gets the host. Or another resource still has a host that pic has removed.",
         lambda: (
             "Nothing, if the earlier stack is still in use. Otherwise the host stays exposed until"
             " you delete its resource, with kubectl or in Pangolin's dashboard. For a host in"

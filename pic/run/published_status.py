@@ -102,14 +102,21 @@ def report(
     return checked_report(context, rows, by_plan=by_plan)
 
 
-def still_published(context: RunContext, lives: Collection[LiveResource]) -> tuple[str, ...]:
-    """Ask Pangolin which of the given resources still exist, and return their hosts.
+def still_published(
+    context: RunContext, lives: Collection[LiveResource]
+) -> tuple[list[str], list[str]]:
+    """Ask Pangolin what is left of some removed resources.
+
+    Returns:
+        The hosts whose resource still exists, and those that another resource has.
 
     Raises:
         TargetError: Pangolin does not answer.
     """
-    ids = {row.id for row in list_published(context)}
-    return tuple(sorted({live.host for live in lives if live.pangolin_id in ids}))
+    hosts = {live.pangolin_id: live.host for live in lives}
+    rows = list_published(context)
+    of_others = {row.host for row in rows if row.id not in hosts}.intersection(hosts.values())
+    return sorted({hosts[row.id] for row in rows if row.id in hosts}), sorted(of_others)
 
 
 def _operator_report(context: RunContext) -> StatusReport:

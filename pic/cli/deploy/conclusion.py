@@ -221,18 +221,19 @@ def _unpublished(
     if not lives:
         return ()
     try:
-        left = published_status.still_published(context, lives)
+        left, of_others = published_status.still_published(context, lives)
     except TargetError as error:
         doubt = f"pic could not check whether Pangolin still has the removed hosts: {error}"
         output.line(doubt, logs.WARN)
         return ()
     # Hosts whose removal has failed are not among them.
     removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
-    output.line(
-        f"Pangolin still has {', '.join(left)}."
-        if left
-        else f"Pangolin has no resource for {removed} any more."
-    )
+    if left:
+        output.line(f"Pangolin still has {', '.join(left)}.")
+    elif of_others:
+        output.line(f"Pangolin still has another resource for {', '.join(of_others)}.", logs.WARN)
+    else:
+        output.line(f"Pangolin has no resource for {removed} any more.")
     return left
 
 

@@ -97,6 +97,7 @@ class _OutcomeLog:
         self.resources = _resources(context)
         described = () if context.has_report else context.changes.written
         self.access = {it.host: str(it.policy.label) for it in described}
+        self.losses = {it.host: ", ".join(it.losses) for it in described if it.losses}
         self.records = {record_id(record): record for record in context.plan.records}
         self.old_ips = {
             record_id(update.record): update.live.ip for update in context.changes.records.updated
@@ -121,6 +122,8 @@ class _OutcomeLog:
             return LogLine(logging.ERROR, "resource failed", {**fields, **failure})
         if host in self.access and op != "delete":
             fields["access"] = self.access[host]
+        if host in self.losses and op == "update":
+            fields["loses"] = self.losses[host]
         return LogLine(logging.INFO, f"resource {RESULTS[op]}", fields)
 
     def unread_line(self, failure: Failure) -> LogLine:

@@ -42,6 +42,9 @@ def with_reach(
         reason = f"the take-over would newly send {listed}"
         if detail is None:
             reason = f"pic could not read the old targets, and the take-over would send {listed}"
+        # The held change has no other row, and its approval deploys the take-over at once.
+        if planned.losses:
+            reason += f". The host would lose {', '.join(planned.losses)}"
         others = [it for it in found if it.subject.id == host.id]
         found = [it for it in found if it.subject.id != host.id]
         found.append(

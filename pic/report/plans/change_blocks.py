@@ -101,6 +101,7 @@ class ChangeBlocks:
         if update.live.offered:
             number = update.live.pangolin_id
             yield f"pic takes over this host, which has the id {number} in Pangolin."
+        yield from (f"loses: {it}" for it in update.resource.losses)
         if self.verbose:
             yield from [f"source: {update.source_move}"] if update.source_move else []
             yield from map(ingress_words.field, tables.all_fields(update))

@@ -226,6 +226,7 @@ def _updated(update: Update) -> Row:
         why, differences = [", ".join((*why, *differences))], []
     else:
         why.append(f"the details list {len(differences):,} differences")
+    why += (f"it loses {it}" for it in host.losses)
     effect = Effect.TAKEN_OVER if live.offered else Effect.CHANGED
     return replace(_of_host(host, effect, live.policy.label, *why), details=tuple(differences))
 

@@ -268,7 +268,7 @@ def as_json(review: Review) -> Json:
         - `inputs`: Those inputs of the object that the branch changes.
     - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
     - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
-      of the resource in `takenOver`.
+      of the resource in `takenOver`. `loses` names the dashboard's settings that an update deletes.
     """
     changes = review.changes
     gone = [{"host": entry.host, **place_json(entry.key)} for entry in changes.collected]
@@ -423,6 +423,7 @@ def _json_update(update: Update) -> Json:
         **place_json(update.resource.key),
         **({"sourceMoves": update.source_move} if update.source_move else {}),
         **({"takenOver": update.live.pangolin_id} if update.live.offered else {}),
+        **({"loses": list(update.resource.losses)} if update.resource.losses else {}),
         "fields": [
             {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
         ],

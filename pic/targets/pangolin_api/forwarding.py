@@ -1,16 +1,17 @@
 """Words the settings of a resource that change how requests reach its backends. No I/O.
 
-A take-over says which of them stay. The value of a header may be a secret, so only its name shows.
+A take-over says which of them stay, and which it deletes. The value of a header may be a secret, so
+only its name shows.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import header_lines
-from pic.model.backends import Backend
+from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import BOOLEAN, OPTIONS
-from pic.model.plan import Resource
+from pic.model.plan import Resource, Snapshot
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api import sites
@@ -72,20 +73,22 @@ def _header_names(rows: object) -> str:
 def fates(
     published: Published, number: ResourceId, resource: Resource
 ) -> tuple[list[str], list[str]]:
-    """Return the settings that a resource keeps when a plan takes it over, and those it loses."""
+    """Return the settings that a resource keeps when a plan takes it over, and those it loses.
+
+    A setting that the source replaces, a path and a rewrite are no losses here, because the changed
+    fields show them.
+    """
     detail = published.detail(number)
     if detail is None:
         return [_UNREAD], []
     asked = resource.spec.access
     headers = {"headers": asked.headers, "responseHeaders": asked.response_headers}
     named = {*asked.pass_through.by_field(), *(it for it in headers if headers[it] is not None)}
-    fated = [
-        (f"{word} in favour of its source", False) if name in named else (word, True)
-        for name, word in detail.forwarding.items()
-    ]
+    fated = [(word, True) for name, word in detail.forwarding.items() if name not in named]
     planned = {_key(*it): it[1] for it in sites.placed(published, resource, number) or ()}
+    is_checked = any(it.health and it.health.enabled for it in resource.spec.targets)
     for site, target in sites.in_force(detail.targets):
-        fated += _of_target(target, planned.get(_key(site, target)))
+        fated += _of_target(target, planned.get(_key(site, target)), is_checked=is_checked)
     idle = (it for it in detail.targets if not it.enabled)
     wanted = {(it.ip, it.port) for it in resource.spec.targets}
     fated += [
@@ -93,8 +96,25 @@ def fates(
         for it in idle
         if (it.ip, it.port) not in wanted
     ]
+    if asked.rules is not None:
+        deleted = (it for it in detail.disabled_rules if it not in asked.rules)
+        fated += [(f"the disabled rule {it}", False) for it in deleted]
     once = dict.fromkeys(fated)
     return [it for it, stays in once if stays], [it for it, stays in once if not stays]
+
+
+def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[Resource]:
+    """Yield planned resources, with `losses` for a take-over and for a host with disabled rules."""
+    published = snapshot.published or Published()
+    lives = {it.key: it for it in snapshot.live}
+    for resource in resources:
+        live = lives.get(resource.key)
+        detail = live and published.detail(live.pangolin_id)
+        if live and detail and (live.offered or detail.disabled_rules):
+            _, lost = fates(published, live.pangolin_id, resource)
+            yield replace(resource, losses=tuple(lost))
+        else:
+            yield resource
 
 
 def _key(site: int, target: Backend) -> tuple[int, Backend]:
@@ -103,13 +123,19 @@ def _key(site: int, target: Backend) -> tuple[int, Backend]:
     return site, replace(address, path=target.path, match=target.match)
 
 
-def _of_target(live: Backend, planned: Backend | None) -> Iterator[tuple[str, bool]]:
-    """Yield the settings of a target, each with whether it stays. They go with their target."""
-    place = f"{live.ip}:{live.port}"
-    if live.health:
-        yield f"the health check of {place}", planned is not None and planned.health is None
-    if live.path and planned is None:
-        yield f"the route of {live.path} to {place}", False
-    if live.rewrite_type:
-        new = planned and (planned.rewrite, planned.rewrite_type)
-        yield f"the rewrite of {live.path}", new == (live.rewrite, live.rewrite_type)
+def _of_target(
+    live: Backend, planned: Backend | None, *, is_checked: bool
+) -> Iterator[tuple[str, bool]]:
+    """Yield the settings of a target, each with whether it stays. They go with their target.
+
+    `is_checked` says that the plan has a health check of its own. On a target that stays, such a
+    check changes only what the annotations name.
+    """
+    check = f"the health check of {live.ip}:{live.port}"
+    if live.health and planned is None and is_checked:
+        yield f"{check} (the new check lacks its timeout, headers and thresholds)", False
+    elif live.health:
+        yield check, planned is not None and planned.health != CHECK_OFF
+    new = planned and (planned.rewrite, planned.rewrite_type)
+    if live.rewrite_type and new == (live.rewrite, live.rewrite_type):
+        yield f"the rewrite of {live.path}", True

@@ -137,7 +137,7 @@ def _narrowed(earlier: HostReading, question: Question) -> HostReading:
 
 
 def _detail(live: model.Live, asked: Access) -> Detail:
-    fields = live.fields
+    fields, in_force = live.fields, live.rules_in_force
     return Detail(
         live.flag(model.ENABLED) is not False,
         live.flag(model.SSO),
@@ -149,4 +149,5 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         role_ids=live.roles,
         user_ids=live.users,
         forwarding=forwarding.of(fields, is_port=bool(live.port)),
+        disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
     )

@@ -16,7 +16,6 @@ from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
-from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.targets.pangolin_api import members
@@ -24,6 +23,8 @@ from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.host import renamed
 
 OFFLINE = "offline"
+# A blueprint makes its resource again whenever it is applied, and does not know pic's.
+DELETE_OTHERS = "Delete the unwanted resource in Pangolin's dashboard, and from any blueprint"
 _MOST_NAMES = 10
 _WAY_OUT = "pic did not create it. Delete it in Pangolin's dashboard, or use another {}"
 
@@ -35,7 +36,6 @@ class ApiRules(HostRules):
         self,
         snapshot: Snapshot,
         unmoved: Mapping[str, LiveResource],
-        untaken: Mapping[ResourceId, str] | None = None,
         memory: Memory | None = None,
     ) -> None:
         """Take what was read.
@@ -43,14 +43,12 @@ class ApiRules(HostRules):
         Args:
             snapshot: With the live resources.
             unmoved: Our objects whose hosts an operator still publishes, by host.
-            untaken: Why pic does not take what `pic:takeOver` names, by the id of the resource.
             memory: Says which other stack has a host.
         """
         super().__init__(snapshot)
         self._snapshot, self._published = snapshot, snapshot.published
         self._organization = organization(snapshot.published) if snapshot.published else None
         self._unmoved = unmoved
-        self._untaken = untaken or {}
         self._found: dict[str, ResolvedTunnel | Problem] = {}
         self._memory = memory
 
@@ -156,10 +154,11 @@ class ApiRules(HostRules):
             usual = (
                 _of_earlier() if kind is OwnerKind.EARLIER else self._of_stranger(applicant, other)
             )
-        way_out = way_out or self._untaken.get(other.pangolin_id) or usual
+        if other.refusal:
+            usual = f"{wording.setting('takeOver')} cannot take it over: {other.refusal}"
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
-            f" already exposes {host}, and {way_out}"
+            f" already exposes {host}, and {way_out or usual}"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
@@ -241,7 +240,7 @@ def hindrance(row: PublicResource, snapshot: Snapshot) -> str:
     if any(renamed(it) and it.host == row.host for it in snapshot.live):
         return "pic has a resource for the host under another name. Delete one in the dashboard"
     if sum(it.host == row.host for it in (snapshot.published or Published()).resources) > 1:
-        return "several resources have the host. Delete the others in Pangolin's dashboard"
+        return f"several resources have the host. {DELETE_OTHERS}"
     if not is_usual(row):
         return "pic takes over only public HTTP, TCP and UDP resources. Delete it in the dashboard"
     if not row.enabled and row.port:
@@ -282,7 +281,9 @@ def unmanaged(resource: Resource, live: LiveResource) -> Notice:
     message = (
         f"pic does not know who has access to {resource.host}: {live.access.why or live.ambiguity}"
     )
-    if not (live.access.why or live.ambiguity):
+    if live.ambiguity:
+        message += f". {DELETE_OTHERS}"
+    elif not live.access.why:
         message = (
             f"{shared_policy(live)}, so pic can only block the host. To let the"
             " annotations decide, detach the policy in the dashboard of Pangolin"

@@ -5,18 +5,16 @@ as foreign as any other, so nothing changes or deletes it. Once it has the marke
 the setting means nothing for it any more.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from pic.core import wording
 from pic.model import names
 from pic.model.access import LOCKS
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
-from pic.model.resource_id import ResourceId
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.plan import desired_hosts
@@ -27,14 +25,19 @@ from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client import naming
 
 _SETTING = Ref("Setting", "", "takeOver")
+_NOT_PUBLIC = Stop(message="that works only for a public host")
 
 
 def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
-    """Return a snapshot in which each resource to take over is the object of its source."""
-    published = snapshot.published or Published()
-    rows = {it.host: it for it in _named(snapshot, settings) if not rules.hindrance(it, snapshot)}
-    if not rows:
+    """Return a snapshot in which each resource to take over is the object of its source.
+
+    A resource that the setting names, and that pic cannot take over, has the cause in `refusal`.
+    """
+    published, named = snapshot.published or Published(), _named(snapshot, settings)
+    if not named:
         return snapshot
+    rows = {it.host: it for it in named if not rules.hindrance(it, snapshot)}
+    obstacles: dict[str, Stop] = {}
     rest = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
 
     def planned(*lives: LiveResource) -> Iterator[Resource]:
@@ -42,6 +45,8 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         request = PlanRequest(trial, settings, memory.ownership.stack, memory)
         answers = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
         desired = desired_hosts(request, answers, NoticeLog())
+        # The real plan stops at the conflict, so only a trial finds what else is in the way.
+        obstacles.update(desired.obstacles)
         return (it for it in desired.resources if it.host in rows)
 
     # Only planning knows who gets a host: classes, policies and precedence decide.
@@ -51,7 +56,15 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         for it in planned(*offers.values())
         if it.host in offers and _keeps(it, offers[it.host])
     }
-    return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in snapshot.live))
+    refusals = {
+        it.id: rules.hindrance(it, snapshot) or obstacles.get(it.host, _NOT_PUBLIC).message
+        for it in named
+    }
+    lives = (
+        replace(it, refusal=refusals[it.pangolin_id]) if it.pangolin_id in refusals else it
+        for it in snapshot.live
+    )
+    return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in lives))
 
 
 def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
@@ -90,19 +103,6 @@ def _keeps(resource: Resource, live: LiveResource) -> bool:
     return not resource.held and resource.key == live.key and not resource.spec.access.private
 
 
-def ways_out(snapshot: Snapshot, settings: Settings) -> Mapping[ResourceId, str]:
-    """Return why each resource that the setting names is not taken, by its id."""
-    waits = "pic takes a resource over only for a public host that has no other problem"
-    offers = {it.pangolin_id for it in snapshot.live if it.offered}
-    return {
-        row.id: (
-            f"{wording.setting('takeOver')} names it, but {rules.hindrance(row, snapshot) or waits}"
-        )
-        for row in _named(snapshot, settings)
-        if row.id not in offers
-    }
-
-
 def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
     """Yield what a judged plan takes over, and what it leaves although there is no conflict."""
     snapshot = request.snapshot
@@ -112,18 +112,36 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):
             resource = planned[live.key]
-            kept, lost = forwarding.fates(snapshot.published or Published(), row.id, resource)
+            kept, _ = forwarding.fates(snapshot.published or Published(), row.id, resource)
             stays = _listed(("its id", *kept, *_staying(resource, live)))
             message = (
                 f"pic takes over {title}. The resource gets a new niceId and name, and the"
                 " backends of the Ingress, route or Service that asks for it. Deleting that"
                 f" object will delete the resource. The resource keeps {stays}"
             )
-            message += f". It loses {_listed(lost)}" if lost else ""
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
         elif row.host not in (*conflicts, *(it.host for it in plan.held)):
             message = f"this stack does not expose {row.host}, so pic leaves {title} unchanged"
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
+
+
+def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
+    """Yield a warning for each resource of others that has a host which pic removes.
+
+    The warning lasts while the name stays reserved. A host that a source asks for, or that the
+    setting names, has another notice.
+    """
+    memory = request.memory
+    removed = memory.register.hosts.keys() - {*plan.hosts, *conflicts, *request.settings.take_over}
+    for live in request.snapshot.live:
+        # Only a resource that no stack has made has no labels.
+        is_foreign = live.pangolin_id and not live.labels
+        if is_foreign and live.host in removed and memory.entry(live.host):
+            message = (
+                f"this stack no longer exposes {live.host}, but the resource {live.spec.name!r}"
+                f" ({live.name}) of Pangolin still has that host. {rules.DELETE_OTHERS}"
+            )
+            yield Notice(Reason.LEFT_BEHIND, Ref("Host", "", live.host), message, live.host)
 
 
 def _listed(words: Sequence[str]) -> str:

@@ -45,6 +45,7 @@ from pic.targets.base.interface import (
 from pic.targets.base.setup import Ask, SetupResult
 from pic.targets.pangolin_api import (
     declaration,
+    forwarding,
     host_reading,
     known,
     needs,
@@ -152,11 +153,10 @@ class PangolinApi(Target):
         """Return one resource for each public host."""
         snapshot, memory, settings = request.snapshot, request.memory, request.settings
         unmoved = publishing.unmoved(snapshot, memory, settings)
-        untaken = take_over.ways_out(snapshot, settings)
-        answers = rules.ApiRules(snapshot, unmoved, untaken, memory)
+        answers = rules.ApiRules(snapshot, unmoved, memory)
         desired = desired_hosts(request, answers, notices)
         asked = unconfirmed_writes.with_access_cleared(desired.resources, snapshot, memory)
-        planned = publishing.with_unlisted(snapshot, tuple(asked))
+        planned = publishing.with_unlisted(snapshot, tuple(forwarding.with_losses(asked, snapshot)))
         moving = publishing.taken_over(snapshot, planned)
         unmanaged = {
             it.key: it for it in snapshot.live if it.policy.shared or it.access.why or it.ambiguity
@@ -174,8 +174,12 @@ class PangolinApi(Target):
     def finish(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
-        """Report what is taken over, and add the time of the last deep read to the register."""
+        """Report what is taken over, lost or left, and note the last deep read in the register."""
         notices.put(*take_over.notices(request, plan, desired.conflicts))
+        notices.put(*take_over.left_behind(request, plan, desired.conflicts))
+        # A hold may have changed what a host loses.
+        resources = forwarding.with_losses(plan.resources, request.snapshot)
+        plan = replace(plan, resources=tuple(resources))
         if plan.register is None:
             return plan
         memory = request.memory

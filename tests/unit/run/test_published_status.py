@@ -181,13 +181,11 @@ def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> No
     publisher.deploy()
     situation = publisher.situation()
     (live,) = situation.snapshot.live
-    assert published_status.still_published(situation, [live]) == (HOST,)
+    assert published_status.still_published(situation, [live]) == ([HOST], [])
 
     # Another resource of the same host is not the one that was removed.
-    assert (
-        published_status.still_published(situation, [replace(live, pangolin_id=ResourceId(99))])
-        == ()
-    )
+    removed = replace(live, pangolin_id=ResourceId(99))
+    assert published_status.still_published(situation, [removed]) == ([], [HOST])
 
 
 @pytest.mark.parametrize("sso", ["false", "true"])

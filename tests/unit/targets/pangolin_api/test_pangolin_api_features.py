@@ -231,7 +231,7 @@ def test_a_private_host_comes_to_rest(publisher):
     [row] = published_status.Poller(situation).read().rows
     assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
     situation = publisher.situation()
-    assert published_status.still_published(situation, situation.snapshot.live) == (HOST,)
+    assert published_status.still_published(situation, situation.snapshot.live) == ([HOST], [])
 
 
 @pytest.mark.parametrize("sources", [[PRIVATE], [{}], []], ids=["private", "public", "gone"])
