@@ -2,12 +2,14 @@
 
 import pytest
 
+from dev.gateway_api.objects import gateway, named, route
 from pic.model.notices import Verdict
 from pic.settings.parse import Tenants
 from tests.support.api import CORE, ingress, service
 from tests.support.controllers import MIDDLEWARES, stack_with_traefik
 from tests.support.hand_made import HOST, HandMade
 from tests.support.publishing import publishing
+from tests.support.routes import THROUGH, World
 from tests.support.wording import says
 
 NEW, STAYS = "new.example.com", ingress("stays", "stays.example.com")
@@ -130,3 +132,18 @@ def test_the_login_of_a_proxy_is_inherited(keeps_login, code):
         stack.exposed(host=NEW, theirs=login if keeps_login else {})
 
         assert [stack.up(), stack.up(), bool(stack.route(NEW))] == [code, code, keeps_login]
+
+
+@pytest.mark.parametrize(
+    ("key", "held"), [("apps/web", [NEW]), ("apps/shop", []), ("other/web", [])]
+)
+def test_behind_a_gateway_only_the_same_route_inherits(key, held):
+    envoy = gateway(gatewayClassName="envoy")
+    at_web = {"targetRefs": [{"kind": "HTTPRoute", "name": "web"}], "oidc": {"clientID": "web"}}
+    stays = route(key="apps/stays", hostnames=["stays.example.com"])
+    world = World(gateways=[THROUGH])
+    world.deploy(envoy, route(), named("SecurityPolicy", "apps/door", at_web))
+
+    for _ in range(2):
+        world.deploy(envoy, stays, route(key=key, hostnames=[NEW]))
+        assert [it.host for it in world.plan.held] == held
