@@ -168,7 +168,8 @@ def test_a_port_of_others_is_a_conflict_until_it_is_taken_over(publisher):
     assert says(said(disabled, Reason.HOST_CONFLICT))
 
     made.send("POST", "", enabled=True)
-    deploy(publisher, take_over=(PORT,))
+    [held] = publisher.situation(take_over=(PORT,)).plan.held
+    deploy(publisher, take_over=(PORT,), acknowledge=held.digest)
     assert (publisher.id_of(PORT), at_rest(publisher)) == (made.id, 3)
 
 
