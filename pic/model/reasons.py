@@ -110,8 +110,9 @@ class Reason(StrEnum):
     ALLOW_LIST_BYPASSED = _warning(
         "AllowListBypassed",
         "A route that the ingress controller or Gateway serves at this host is behind an address"
-        " allow list. The proxy sees only the address of the tunnel, so the list cannot keep"
-        " strangers out. pic does not expose a new host, and blocks a live one.",
+        " allow list, or requires a client certificate. The proxy sees only the connection of the"
+        " tunnel, so neither can tell a stranger from another visitor. pic does not expose a new"
+        " host, and blocks a live one.",
         "Add a login, or rules that end by denying every address.",
     )
     ANNOTATION_CONFLICT = _warning(
@@ -190,7 +191,7 @@ class Reason(StrEnum):
         "ControllerLogin",
         "The host leads through an ingress controller or a Gateway, which asks for a login of its"
         " own. Reports show only the access in Pangolin, so they may call the host public.",
-        "Nothing. pic cannot hold the removal of that login at the proxy.",
+        "Nothing. pic cannot prevent the removal of that login, but reports it as ProxyLoginLost.",
     )
     DOMAIN_NOT_VERIFIED = _warning(
         "DomainNotVerified",
@@ -798,8 +799,10 @@ class Reason(StrEnum):
     TUNNEL_FILTERED = _normal(
         "TunnelFiltered",
         "Pangolin protects the host, and an address allow list at the proxy applies to the tunnel"
-        " too. This is a warning if the list has no range that pods usually have.",
-        "Make sure that the list admits the address of the tunnel's pod.",
+        " too. This is a warning if the list has no range that pods usually have, or if the proxy"
+        " requires a client certificate.",
+        "Make sure that the list admits the address of the tunnel's pod. Remove the requirement of"
+        " a certificate.",
     )
     TUNNEL_NOT_FOUND = _warning(
         "TunnelNotFound",
@@ -829,8 +832,9 @@ class Reason(StrEnum):
     )
     UNKNOWN_FILTER = _warning(
         "UnknownFilter",
-        "The ingress controller or Gateway applies a plugin, snippet, policy or annotation that pic"
-        " does not know. If that trusts local addresses, it trusts every visitor of the tunnel.",
+        "The ingress controller or Gateway applies an external check, or a plugin, snippet, policy"
+        " or annotation that pic does not know. Or pic cannot read the policies of that proxy at"
+        " all. Whatever trusts local addresses there trusts every visitor of the tunnel.",
         lambda: (
             f"Check it, and add it to trusted in {wording.setting('controllers')} or"
             f" {wording.setting('gateways')}. Or add a login."
