@@ -74,9 +74,13 @@ def commands_in(workflow: str) -> list[list[str]]:
 
 
 def register_values(objects: list[dict[str, Any]]) -> set[tuple[Any, Any]]:
-    """Return each value that the register has about a host, with its path."""
+    """Return each value that the register has about a host, with its path.
+
+    Of the approvals at a proxy it says only that there are some, since a run gives them a new form.
+    """
     data = {key: json.loads(it) for body in objects for key, it in body["data"].items()}
-    return set(values({key: it for key, it in data.items() if key.endswith(".example")}))
+    found = values({key: it for key, it in data.items() if key.endswith(".example")})
+    return {(path, bool(it) if path[1:] == ("shared",) else it) for path, it in found}
 
 
 @dataclass

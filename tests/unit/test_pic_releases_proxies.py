@@ -147,11 +147,7 @@ def test_a_run_replaces_nothing_and_its_register_asks_for_no_more(
             assert inputs.items() <= declared[host].items(), host
     register = [it["object"] for it in engine.declared.register]
     if not missed_lists(world):
-        replaced = register_values(world.recorded["objects"]["ConfigMap"]) - register_values(
-            register
-        )
-        # An approval gets a form that does not name its route.
-        assert {path[-1] for path, _ in replaced} <= {"shared"}
+        assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
     world.serve("ConfigMap", register)
     after = diff()
     assert (blocked(after), after["held"]) == (missed_lists(world), before["held"])
