@@ -10,6 +10,7 @@ from tests.support.wording import says
 
 OTHER = "b.example.com"
 WITH_PLUGIN = {MIDDLEWARES: "red-plugin@kubernetescrd"}
+PASSWORD = {"password": "made by hand"}
 
 
 @pytest.fixture
@@ -55,7 +56,31 @@ def end_a_block(stack):
     own(stack, "red")
 
 
-@pytest.fixture(params=[block_for_a_filter, hold_a_new_host, move_in_one_step, end_a_block])
+def rename_a_host_with_a_password(stack):
+    stack.site.put("Ingress", "red", "a", objects.ingress("c", {}, 80))
+    stack.up()
+    stack.server.ask("POST", f"/resource/{max(stack.server.store.resources)}/password", PASSWORD)
+    own(stack, "red")
+
+
+def lose_the_login_at_the_proxy(stack):
+    stack.middleware("login", basicAuth={"secret": "users"})
+    stack.exposed(theirs={MIDDLEWARES: "red-login@kubernetescrd"})
+    stack.up()
+    stack.settings["foreignProtection"] = "hold"
+    stack.exposed()
+
+
+@pytest.fixture(
+    params=[
+        block_for_a_filter,
+        hold_a_new_host,
+        move_in_one_step,
+        end_a_block,
+        rename_a_host_with_a_password,
+        lose_the_login_at_the_proxy,
+    ]
+)
 def held(stack, request):
     """A stack whose next run holds a change that keeps `HOST` down."""
     if request.param is move_in_one_step:
@@ -67,7 +92,8 @@ def held(stack, request):
 
 
 def test_the_status_fails_until_the_hold_is_approved(held):
-    assert status(held) == (6, [OTHER], [HOST])
+    code, ready, down = status(held)
+    assert (code, HOST in ready, down) == (6, False, [HOST])
     assert held.up() == 8
 
     assert status(held) == (6, [OTHER], [HOST])
