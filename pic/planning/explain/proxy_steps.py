@@ -64,7 +64,7 @@ def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Itera
     that does not exist is left out, because it is reported with its route.
     """
     # `entry.shared` has a token for each route or filter at the proxy that a user has approved.
-    approved_tokens = explained.entry.shared if explained.entry else ()
+    approved_tokens = set(explained.entry.shared if explained.entry else ())
     for route_filter in virtual_host.filters:
         if (
             route_filter.filter.kind is not FilterKind.UNKNOWN
@@ -74,7 +74,7 @@ def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Itera
         message = str(route_filter)
         if route_filter.is_trusted:
             message += f". It is trusted in {virtual_host.proxy.setting}"
-        elif route_filter.token in approved_tokens:
+        elif route_filter.token in approved_tokens or route_filter.approvals <= approved_tokens:
             message += ". It was approved"
         yield Step(Link.PROXY, State.NOT_CHECKED, message)
 

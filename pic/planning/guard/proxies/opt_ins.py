@@ -14,11 +14,16 @@ from pic.model.notices import Reason, Ref
 from pic.model.policy import AccessPolicy, declared
 from pic.model.reach import PathRoute
 from pic.model.widening import widenings
-from pic.planning.guard.proxies.unapproved import ExposedItem, approval_tokens
+from pic.planning.guard.proxies.unapproved import ExposedItem
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.virtual_hosts import ServedObject, VirtualHost, token_for
+from pic.planning.hosts.proxies.virtual_hosts import (
+    ServedObject,
+    VirtualHost,
+    approval_tokens,
+    token_for,
+)
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch

@@ -8,24 +8,14 @@ from collections.abc import Collection, Iterable, Sequence
 from collections.abc import Set as AbstractSet
 
 from pic.core.frozen import frozen
-from pic.model.notices import Verdict, digest_of
+from pic.model.notices import Verdict
 from pic.model.policy import OPEN
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts.proxies import exposure
-from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost
+from pic.planning.hosts.proxies.virtual_hosts import LASTING, RouteFilter, VirtualHost
 
-# Begins the tokens that stay in the register while their route is absent.
-_LASTING = "#"
 # A host with more tokens keeps only those that it needs now.
 _MOST_TOKENS = 100
-
-
-def approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
-    """Return the tokens by which the register remembers an approval, one for each path."""
-    # A route that stands for many default backends has no namespace, and a hash for its name.
-    places = ((it.about.namespace or it.about.name, path) for it in routes for path in it.shown)
-    return {_LASTING + digest_of(*place, *content) for place in places}
 
 
 @frozen
@@ -47,9 +37,7 @@ class ExposedItem:
     @classmethod
     def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
         """Return the item for a filter, with its present content, in front of a route."""
-        found = route_filter.filter
-        content = found.name, found.content, found.spec_hash, route_filter.doubt
-        return cls(route_filter.token, approval_tokens([route_filter.route], *content), found.name)
+        return cls(route_filter.token, route_filter.approvals, route_filter.filter.name)
 
     @classmethod
     def of_unread(cls, token: str, words: str) -> "ExposedItem":
@@ -72,7 +60,7 @@ def still_approved(
     needed = {token for it in present if it.is_approved(approved) for token in it.approvals}
     if is_held:
         return approved | needed
-    lasting = {it for it in approved if it.startswith(_LASTING)}
+    lasting = {it for it in approved if it.startswith(LASTING)}
     return needed | lasting if len(lasting) <= _MOST_TOKENS else needed
 
 

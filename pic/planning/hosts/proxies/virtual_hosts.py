@@ -26,6 +26,8 @@ from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import ForeignProtection, Settings
 
 UNVERIFIED = (FilterKind.UNREAD_PROXY, FilterKind.EXTERNAL_CHECK)
+# Begins the tokens that stay in the register while their route is absent.
+LASTING = "#"
 _MOST_DEFAULTS = 8
 _SERVED_ELSEWHERE_DOUBT = (
     "It seems to be served at another address or port, but by the same controller"
@@ -73,6 +75,13 @@ def token_for(route: Ref, *parts: str) -> str:
     return f"{kind}{route}@{digest_of(*parts)[:8]}"
 
 
+def approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
+    """Return the tokens by which the register remembers an approval, one for each path."""
+    # A route that stands for many default backends has no namespace, and a hash for its name.
+    places = ((it.about.namespace or it.about.name, path) for it in routes for path in it.shown)
+    return {LASTING + digest_of(*place, *content) for place in places}
+
+
 @frozen
 class RouteFilter:
     """A filter, such as a login or an address list, in front of one route.
@@ -110,6 +119,12 @@ class RouteFilter:
     def token(self) -> str:
         """The approval token for this filter, with this content, in front of this route."""
         return token_for(self.route.about, self.filter.name, self.filter.content, self.doubt)
+
+    @property
+    def approvals(self) -> set[str]:
+        """The tokens that the register keeps once this filter is approved for the route's paths."""
+        found = self.filter
+        return approval_tokens([self.route], found.name, found.content, found.spec_hash, self.doubt)
 
     def __str__(self) -> str:
         title, found = self.route.about.title, self.filter
