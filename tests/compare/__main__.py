@@ -51,11 +51,11 @@ def _report(file_names, base, checkout):
 
 
 def main(options):
-    every = inputs.every(options.seed, options.histories)
+    base = recording.exported(options.base)
+    every = inputs.every(options.seed, options.histories, base / "tree")
     chosen = [it for it in every if re.search(options.only, it[0])][:: options.every]
     if not chosen:
         sys.exit(f"compare: no input has a name that matches {options.only}")
-    base = recording.exported(options.base)
     jobs = {name: make() for name, make in chosen}
     file_names = {name: recording.file_name(job) for name, job in jobs.items()}
     cached = sum((base / it).exists() for it in file_names.values())

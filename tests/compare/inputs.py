@@ -40,8 +40,12 @@ VIEWS = (
 )
 
 
-def every(seed, histories):
-    """Yield all inputs. There is one pair of commits for every four histories."""
+def every(seed, histories, base=ROOT):
+    """Yield all inputs. There is one pair of commits for every four histories.
+
+    Each tree runs a history with its own harness, so they have only steps that `base` knows.
+    """
+    reach = (base / "tests/histories/choosing_reach.py").exists()
     yield from _scenarios()
     for path in sorted(ROOT.glob("tests/cases/*.yaml")):
         yield f"cases/{path.stem}", partial(_case, path)
@@ -55,7 +59,7 @@ def every(seed, histories):
         name = path.parent.relative_to(ROOT / "tests")
         yield str(name), partial(_released_stack, path.parent)
     for number in range(histories):
-        yield f"histories/{seed}-{number}", partial(_history, seed, number)
+        yield f"histories/{seed}-{number}", partial(_history, seed, number, reach=reach)
 
 
 def _scenarios():
@@ -191,8 +195,9 @@ def _released_stack(folder):
     return {"kind": "release", "folder": name, "content": content, "commands": commands}
 
 
-def _history(seed, number):
-    history = machine.history(seed, number, gateways=number % 10 == 3, watcher=number % 20 == 7)
+def _history(seed, number, *, reach):
+    gateways, watcher = number % 10 == 3, number % 20 == 7
+    history = machine.history(seed, number, gateways=gateways, watcher=watcher, reach=reach)
     views = islice(cycle(VIEWS), number % len(VIEWS), None)
     woven, host, deployments = [], "a", 0
     for step in history:

@@ -6,12 +6,14 @@ A digest means what stood beside it, with what the tenants asked for at that tim
 import re
 from typing import NamedTuple
 
-from tests.histories import serving
+from tests.histories import reach, serving
+from tests.histories.doors import STRANGERS, admitted
 from tests.histories.steps import COMMON_HOST, HOSTS, RECORDS, STACKS, full_name, short_name
 
 _DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16})\b")
 # The verdict that the digest in a notice stands for.
 _OFFERS = {"HostConflict": "moved", "SharedUnapproved": "shared", "UnknownFilter": "shared"}
+_OFFERS |= {"ProxyLoginLost": "lost"}
 _REMOVALS = re.compile(r"(record|host)s? would be removed: (.*)")
 
 
@@ -20,10 +22,13 @@ class Offer(NamedTuple):
 
     Attributes:
         choices: The values of `Up.acknowledge` that take it.
-        verdict: That of the held change, or `refused` for a removal that a refusal names.
+        verdict: That of the held change, `refused` for a removal that a refusal names, or `lost`
+            for the warning about a proxy's login.
         owner: The namespace that had the host.
         asks: What was asked for at the host; for the common host, by which namespaces.
         routes: What the proxies served at the host.
+        reach: The paths that its sources would publish, each with its backend.
+        is_public: Whether strangers got in, or a source would let them.
     """
 
     digest: str
@@ -33,6 +38,8 @@ class Offer(NamedTuple):
     owner: str
     asks: list
     routes: set
+    reach: frozenset = frozenset()
+    is_public: bool = False
 
 
 class Approvals:
@@ -55,6 +62,8 @@ class Approvals:
         for digest, choices, host, verdict in _shown(document):
             if case := self._referee.cases.get(host):
                 world = case.record.owner, case.asks, serving.anywhere(self._tenants, host)
+                asked = reach.behind_proxies(self._tenants, host, reach.asked(self._tenants, host))
+                world += asked, self._is_public(case)
                 offers.append(Offer(digest, choices, host, verdict, *world))
             elif host == COMMON_HOST:
                 offers.append(
@@ -64,6 +73,10 @@ class Approvals:
                 found = f"a used digest is valid again ({verdict})", digest
                 self._referee.report(7, host, [found])
         self._reports[stack].append(offers)
+
+    def _is_public(self, case):
+        visits = self._referee.sights[case.host].visits
+        return bool(STRANGERS & visits.union(*(admitted(it.door) for it in case.asks)))
 
     def chosen(self, stack, choice, age):
         """Return offers of the last report, or with an `age` those of an earlier one."""
@@ -106,13 +119,20 @@ def _shown(document):
         if of_all:
             yield of_all[1], ("held",), host, held["verdict"]
     for notice in document.get("notices", ()):
-        if notice["reason"] in _OFFERS and (offer := _DIGEST.search(notice["message"])):
-            host = short_name(notice["host"])
-            yield offer[1], (host, "all"), host, _OFFERS[notice["reason"]]
+        if notice["reason"] in _OFFERS:
+            yield from _in_warning(notice)
     refusal = _refusal(document)
     if offer := _DIGEST.search(refusal):
         for host in _removed_by(refusal):
             yield offer[1], ("refusal", "all"), host, "refused"
+
+
+def _in_warning(notice):
+    host = short_name(notice["host"])
+    # Before its own digest, a warning may have one for all hosts with the same cause.
+    digests, choices = _DIGEST.findall(notice["message"]), ((host, "all"), ("warnings",))
+    for digest, chosen_by in zip(reversed(digests), choices, strict=False):
+        yield digest, chosen_by, host, _OFFERS[notice["reason"]]
 
 
 def _refusal(document):

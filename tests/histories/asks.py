@@ -1,12 +1,21 @@
 """Keeps what tenants have written, and says what the docs make of it for each host."""
 
+from collections import Counter
 from dataclasses import dataclass, field
 from fnmatch import fnmatch
 from typing import NamedTuple
 
 from tests.histories.doors import LOCKS, OPEN, Door
 from tests.histories.pangolin import ROLES, SITES, USERS
-from tests.histories.steps import COMMON_HOST, NAMESPACES, PORTS, RECORDS, full_name, gateway_of
+from tests.histories.steps import (
+    COMMON_HOST,
+    NAMESPACES,
+    PLUGINS,
+    PORTS,
+    RECORDS,
+    full_name,
+    gateway_of,
+)
 
 SECRET_REFS = {
     "password-secret-ref": "password",
@@ -26,6 +35,10 @@ def rule(line):
     """Return a rule as Pangolin has it."""
     action, match, value = line.removeprefix("- ").split()
     return _ACTIONS[action], match.upper(), value
+
+
+def is_strict(settings):
+    return settings.get("foreignProtection") == "hold"
 
 
 def _names(value):
@@ -80,6 +93,12 @@ class Tenants:
         shares: The annotations of the route for the common host, by namespace.
         target: That of the Gateways in the tenants' namespaces.
         has_classes: Whether the cluster has Traefik's IngressClasses and Middlewares.
+        has_nginx: Whether those classes are nginx's instead.
+        ports: The port of each Ingress's backend.
+        hosts: The host that an Ingress names, if its own name does not tell.
+        renamed: How often each Ingress or neighbour has got another name.
+        plugins: What the Middleware `plugin` runs, by namespace, once that has changed.
+        trusted: As in `Trust`.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -99,6 +118,12 @@ class Tenants:
     shares: dict = field(default_factory=dict)
     target: str = "gateway"
     has_classes: bool = False
+    has_nginx: bool = False
+    ports: dict = field(default_factory=dict)
+    hosts: dict = field(default_factory=dict)
+    renamed: Counter = field(default_factory=Counter)
+    plugins: dict = field(default_factory=dict)
+    trusted: tuple = ()
 
     def apply(self, step):
         ingress, annotations = step.ingress, step.annotations
@@ -109,8 +134,25 @@ class Tenants:
             self.ways[ingress] = "controller"
         if self.ways[ingress] or step.route == "gateway":
             annotations = {key: it for key, it in annotations.items() if key not in RESERVED}
-        self.ingresses[ingress] = annotations
-        self.asked.setdefault(ingress, {ingress.partition("/")[2][0]}).add(self._host(ingress))
+        self.ingresses[ingress], self.ports[ingress] = annotations, step.port
+        self.asked.setdefault(ingress, set()).update((self.named(ingress), self._host(ingress)))
+
+    def named(self, ingress):
+        """Return the host in the rule of an Ingress, which `subdomain` may replace."""
+        return self.hosts.get(ingress) or ingress.partition("/")[2][0]
+
+    def object_name(self, ingress):
+        """Return the name that an Ingress or a neighbour has in the cluster."""
+        name, count = ingress.partition("/")[2], self.renamed[ingress]
+        return f"{name}-v{count}" if count else name
+
+    def source(self, ingress):
+        """Return what pic tells a source by: whether it is a route, and where it is."""
+        return bool(self.parents[ingress]), ingress, self.object_name(ingress)
+
+    def asking(self, host):
+        """Return the names of the Ingresses that ask for a host."""
+        return [it for it in self.ingresses if self.is_asking(it, host)]
 
     def asks(self, host, settings):
         """Return those of the `wishes` that `pic:hostPolicy` allows."""
@@ -144,6 +186,9 @@ class Tenants:
     def filter_of(self, ingress):
         return self.filters[ingress].filter if ingress in self.filters else ""
 
+    def plugin_of(self, namespace):
+        return self.plugins.get(namespace, PLUGINS[0])
+
     def is_asking(self, ingress, host):
         return self.ingresses[ingress].get("enabled") != "false" and self._host(ingress) == host
 
@@ -152,12 +197,26 @@ class Tenants:
         off = (name for name, it in self.ingresses.items() if it.get("enabled") == "false")
         return any(host in self.asked[it] and it.partition("/")[0] in namespaces for it in off)
 
+    def switched_off(self, host):
+        """Return the Ingresses that would get to a host, were it not for `enabled: "false"`."""
+        found = []
+        for ingress, annotations in self.ingresses.items():
+            parent = self.gateways.get(self.parents[ingress])
+            is_attached = parent is None or (parent.annotations is not None and parent.admits)
+            if (
+                annotations.get("enabled") == "false"
+                and self._host(ingress) == host
+                and is_attached
+            ):
+                found.append(ingress)
+        return found
+
     def on_gateway(self, namespace):
         """Return the annotations of a Gateway."""
         return (self.gateways[namespace].annotations or {}) if namespace else {}
 
     def _host(self, ingress):
-        return self.ingresses[ingress].get("subdomain") or ingress.partition("/")[2][0]
+        return self.ingresses[ingress].get("subdomain") or self.named(ingress)
 
     def _of_host(self, host, settings):
         for ingress, annotations in self.ingresses.items():
@@ -215,6 +274,7 @@ class Tenants:
             parts["private"] = True
         is_flawed = is_impossible or self._is_flawed(namespace, annotations)
         is_flawed = is_flawed or self._has_no_way(ingress, settings)
+        is_flawed = is_flawed or (not parts and self._relies_on_filter(ingress, settings))
         is_unsupported = "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}
         lacks_secret = parts.keys() & LOCKS.keys() and not self._has_secret(namespace, settings)
         is_unmet = bool(is_unsupported or lacks_secret)
@@ -230,6 +290,11 @@ class Tenants:
             gateway=self.parents[ingress],
             is_proxied=bool(self.ways[ingress]),
         )
+
+    def _relies_on_filter(self, ingress, settings):
+        """Say whether an Ingress may have to wait, since Pangolin does not apply its filter."""
+        is_direct = not self.ways[ingress]
+        return is_direct and bool(self.filter_of(ingress)) and is_strict(settings)
 
     def _parts(self, namespace, annotations):
         for key, value in annotations.items():

@@ -165,6 +165,7 @@ class Chooser:
         chosen = {kind: it * factor for kind, it in RARE.items() if random.random() < share}
         if gateways:
             chosen = {it: RARE[it] for it in ("route", "proxy")} | chosen
+        chosen |= self._dwell_on(random)
         self._has_operator = random.random() < 0.25 and "operator" not in without
         if self._has_operator:
             without = (*without, *_ONLY_WITH_API)
@@ -179,6 +180,10 @@ class Chooser:
         if "proxy" in self._weights:
             self._behind_proxy(gateways=gateways)
         self._open(random)
+
+    def _dwell_on(self, _random):
+        """Return further kinds of step, each with its weight. Each kind is a method."""
+        return {}
 
     def _configure(self, random):
         coming = self._coming
@@ -597,10 +602,10 @@ class Chooser:
         return steps.Lose(self._random.choice(("state", "register", "both")), self._stack())
 
 
-def history(random, length, without=(), *, gateways=False):
+def history(random, length, without=(), *, gateways=False, chooser=Chooser):
     """Return the steps of a whole history."""
-    chooser = Chooser(random, without, gateways=gateways)
-    return [chooser.next(random) for _ in range(length)]
+    choosing = chooser(random, without, gateways=gateways)
+    return [choosing.next(random) for _ in range(length)]
 
 
 def watched(random, history):

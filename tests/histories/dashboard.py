@@ -1,5 +1,6 @@
 """Reads the rows of the simulated Pangolin, and changes them as its dashboard would."""
 
+import re
 from copy import deepcopy
 from typing import NamedTuple
 
@@ -8,7 +9,7 @@ from tests.histories import doors
 from tests.histories.asks import rule
 from tests.histories.doors import HAND, LOCKS, Door
 from tests.histories.pangolin import ADMIN, CLIENT, OPS, ROLES, USERS
-from tests.histories.steps import NAMESPACES, PORTS, STACKS, full_name
+from tests.histories.steps import CLUSTER_ADDRESS, NAMESPACES, PORTS, STACKS, full_name
 
 # What `Edit` can set, each with the values that are worth trying. `rule` adds one at the top.
 PARTS = {
@@ -30,6 +31,8 @@ PARTS = {
     "policy": ("login", "open", None),
 }
 _ADDRESS = "172.16.0.9"
+# The addresses that pic never writes, since it gives each Service its full name.
+_BY_HAND = re.compile(rf"{_ADDRESS}|{CLUSTER_ADDRESS}|\.red(\.svc)?[':]")
 
 
 class Live(NamedTuple):
@@ -123,11 +126,13 @@ def leads_somewhere(route):
 
 def backends(targets):
     addresses = [*map(str, targets)]
-    tenants = {name for name in NAMESPACES if any(f"{name}." in it for it in addresses)}
-    return frozenset(tenants | ({HAND} if any(_ADDRESS in it for it in addresses) else set()))
+    by_hand = [it for it in addresses if _BY_HAND.search(it)]
+    others = [it for it in addresses if it not in by_hand]
+    tenants = {name for name in NAMESPACES if any(f"{name}." in it for it in others)}
+    return frozenset(tenants | ({HAND} if by_hand else set()))
 
 
-def create(server, host, parts, *, private):
+def create(server, host, parts, *, private, targets=()):
     """Make a resource with a backend. It is open unless `parts` says otherwise."""
     if lives(server.store, host):
         return
@@ -140,11 +145,24 @@ def create(server, host, parts, *, private):
         mode, _, port = host.partition(":")
         body = {"name": "By hand", "mode": mode, "proxyPort": int(port)} if port else place
         number = _ask(server, "PUT", "/org/home/resource", {"mode": "http"} | body)["resourceId"]
-        target = {"siteId": server.site_id, "ip": _ADDRESS, "port": 80, "method": "http"}
-        _ask(server, "PUT", f"/resource/{number}/target", target)
+        for line in targets if targets and not port else [f"/ {_ADDRESS}:80"]:
+            target = {"siteId": server.site_id, **_target(line)}
+            _ask(server, "PUT", f"/resource/{number}/target", target)
         edit(server, host, "sso", value=False)
     for part, value in parts.items():
         edit(server, host, part, value)
+
+
+def _target(line):
+    """Return the fields for one of `Create.targets`."""
+    path, backend, *words = line.split()
+    address, _, port = backend.partition(":")
+    target = {"ip": address, "port": int(port), "method": "https" if port == "443" else "http"}
+    if path != "/" or "exact" in words:
+        target |= {"path": path, "pathMatchType": "exact" if "exact" in words else "prefix"}
+    if "disabled" in words:
+        target["enabled"] = False
+    return target
 
 
 def _ask(server, method, path, body):

@@ -16,6 +16,9 @@
 8. A run leaves a target that it has not read as it is, with its entries in the register and its
    digests. What neither register nor state knows stays until a source adopts it, or someone
    approves its removal. `outages` and `strays` check this.
+9. Without an approval, strangers reach nothing new when a host is taken over or renamed, and no
+   login of a proxy vanishes unseen. Nothing of that is held without a cause. `take_overs`,
+   `renames` and `logins` check this.
 
 `proxies` and `tenancy` say what they mean behind a proxy. `exceptions` has the cases in which they
 do not hold.
@@ -36,7 +39,7 @@ from tests.histories.doors import (
 )
 from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
-from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS
+from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS, full_name
 
 ENDS_WELL = (0, 3, 8)
 _NOUNS = {"enabled": "block", "blocked": "block", "private": "privacy"}
@@ -350,6 +353,12 @@ def _unrevoked(record, asks, sight, door, *, is_deep):
         yield "a revocation waits with a held change", f"{in_words(revoked)} at {sight}"
 
 
+def is_told(review, host, *reasons):
+    """Say whether the JSON that `review` returns has a notice about a host with such a reason."""
+    notices = review().get("notices", ())
+    return any(it["host"] == full_name(host) and it["reason"] in reasons for it in notices)
+
+
 def mislabelled(label, sight):
     """Check what a report calls the access of a host."""
     visits = sight.visits
@@ -384,7 +393,10 @@ def ineffective(case, sight):
 def wider(case, sight):
     """Yield whom a host lets in although none of its sources does, for a row that says ready."""
     live = case.live(sight)
-    if live is None or case.record.lost or case.is_moving(live) or not (asks := case.own(live)):
+    if live is None or case.record.lost or case.is_moving(live):
+        return
+    # A source that only keeps a host which it has left says nothing about its access.
+    if not (asks := [it for it in case.own(live) if it.door.enabled]):
         return
     if strangers := (sight.visits & ANONYMOUS).difference(*(admitted(it.door) for it in asks)):
         yield "anonymous visitors get in unasked", f"{in_words(strangers)} at {sight}"

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from random import Random
 
 from tests.histories import choosing, replaying, troubles
+from tests.histories.choosing_reach import ReachChooser
 from tests.histories.steps import Settle
 
 STEPS = 30
@@ -34,10 +35,14 @@ class Tally:
             self.numbers.setdefault(kind, []).extend(other.numbers[kind])
 
 
-def history(seed, number, *, gateways=False, watcher=False):
-    """Return the steps of a history, which depend on nothing but the arguments."""
+def history(seed, number, *, gateways=False, watcher=False, reach=True):
+    """Return the steps of a history, which depend on nothing but the arguments.
+
+    With `reach`, each history with an odd number dwells on what strangers reach.
+    """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
-    chosen = choosing.history(random, STEPS, gateways=gateways)
+    chooser = ReachChooser if reach and number % 2 else choosing.Chooser
+    chosen = choosing.history(random, STEPS, gateways=gateways, chooser=chooser)
     chosen = troubles.woven(random, chosen)
     if watcher:
         chosen = choosing.watched(random, chosen)
@@ -53,7 +58,7 @@ def run(seed, number, *, gateways=False, watcher=False):
             for violation in world.violations:
                 found.setdefault(violation.kind, [[*world.history]])
     numbers = {kind: [number] for kind in found}
-    return Tally(1, world.counts + world.proxies.met, world.referee.excused, found, numbers)
+    return Tally(1, world.counts + world.referee.met, world.referee.excused, found, numbers)
 
 
 def search(seed, numbers, *, goes_on=False, gateways=False, watcher=False):

@@ -1,10 +1,15 @@
 """Carries out the tenants' steps: writes their objects, and notes what they ask for."""
 
+from dataclasses import replace
+
 from tests.histories import filters, objects, steps
 from tests.histories.pangolin import SITES
 from tests.histories.steps import COMMON_HOST, NAMESPACES, PLATFORM
 
 _PROXIES = (*(it for tenant in NAMESPACES for it in steps.gateways_of(tenant)), "common")
+_TRAEFIK, _NGINX = "traefik.io/ingress-controller", "k8s.io/ingress-nginx"
+# The class of each form of `Neighbour` that is an Ingress.
+_CLASSES = {"second class": "lan-red", "sibling": "edge-red"}
 
 
 class Manifests:
@@ -16,7 +21,7 @@ class Manifests:
 
     def __init__(self, site, tenants):
         self._site, self._tenants, self.settings = site, tenants, {}
-        self._applied = {}
+        self._applied, self._has_address = {}, False
         for name in NAMESPACES:
             self.namespace(steps.Namespace(name, {}))
             self.backend(steps.Backend(name, exists=True))
@@ -29,32 +34,45 @@ class Manifests:
             self._site.put(kind, self._site.namespace(namespace), name, body)
 
     def apply(self, step):
-        namespace, _, name = step.ingress.partition("/")
+        namespace = step.ingress.partition("/")[0]
         if bool(step.route) != bool(self._tenants.parents.get(step.ingress)):
             self.delete(step)
         self._tenants.apply(step)
         self._applied[step.ingress] = step
         body = self._route(step) if step.route else self._ingress(step)
-        self._put(body["kind"], namespace, name, body)
+        self._put(body["kind"], namespace, self._tenants.object_name(step.ingress), body)
+
+    def _word(self, ingress):
+        """Return the name from which `objects` takes the host and the path."""
+        return self._tenants.named(ingress) + ingress.partition("/")[2][1:]
 
     def _ingress(self, step):
-        namespace, _, name = step.ingress.partition("/")
+        namespace, name = step.ingress.partition("/")[0], self._word(step.ingress)
         body = objects.ingress(name, step.annotations, step.port)
         if step.through:
             self._install_controllers()
             opted = {"enabled": "true", **step.annotations}
             body = objects.ingress(name, opted, step.port, f"edge-{namespace}")
-        if last := self._tenants.filters.get(step.ingress):
+        last = self._tenants.filters.get(step.ingress)
+        if last and namespace == "red" and self._tenants.has_nginx:
+            self._for_nginx(body, namespace, last.filter)
+        elif last:
             on_service = last.on_service and step.through
             filters.on_ingress(body, namespace, last.filter, on_service=on_service)
         return body
+
+    def _for_nginx(self, body, namespace, kind):
+        body["metadata"]["annotations"] |= filters.of_nginx(
+            kind, self._tenants.plugin_of(namespace)
+        )
 
     def _route(self, step):
         self._install_gateways()
         tenants, (namespace, name) = self._tenants, step.ingress.split("/")
         annotations, kind = tenants.ingresses[step.ingress], tenants.filter_of(step.ingress)
-        body = objects.route(name, annotations, step.port, tenants.parents[step.ingress])
-        policy = None if step.route == "hosted" else filters.policy(name, kind)
+        word, target = self._word(step.ingress), tenants.object_name(step.ingress)
+        body = objects.route(word, annotations, step.port, tenants.parents[step.ingress])
+        policy = None if step.route == "hosted" else filters.policy(target, kind)
         self._put("SecurityPolicy", namespace, name, policy)
         return body if policy else filters.on_route(body, kind)
 
@@ -62,7 +80,25 @@ class Manifests:
         self._tenants.ingresses.pop(step.ingress, None)
         self._applied.pop(step.ingress, None)
         kind = "HTTPRoute" if self._tenants.parents.get(step.ingress) else "Ingress"
-        self._put(kind, *step.ingress.split("/"), None)
+        namespace = step.ingress.partition("/")[0]
+        self._put(kind, namespace, self._tenants.object_name(step.ingress), None)
+
+    def rename_source(self, step):
+        tenants, (namespace, name) = self._tenants, step.ingress.split("/")
+        if applied := self._applied.get(step.ingress):
+            self.delete(step)
+            del tenants.asked[step.ingress]
+            tenants.renamed[step.ingress] += 1
+            self.apply(applied)
+        elif last := tenants.beside.get((namespace, name.removeprefix("beside-"))):
+            self.neighbour(replace(last, form=""))
+            tenants.renamed[step.ingress] += 1
+            self.neighbour(last)
+
+    def rename_host(self, step):
+        self._tenants.hosts[step.ingress] = step.host
+        if step.ingress in self._applied:
+            self.apply(self._applied[step.ingress])
 
     def delete_sources(self):
         tenants = self._tenants
@@ -77,27 +113,56 @@ class Manifests:
             self.share(steps.Share(namespace, None))
 
     def filter(self, step):
-        self._install_traefik()
+        self._install_traefik(step.filter)
         self._tenants.filters[step.ingress] = step
         if step.ingress in self._applied:
             self.apply(self._applied[step.ingress])
 
     def neighbour(self, step):
-        self._install_traefik()
+        self._install_traefik(step.filter)
         self._tenants.beside[step.namespace, step.host] = step
-        name, bodies = f"beside-{step.host}", {}
-        if step.form == "second class":
-            body = objects.ingress(f"{step.host}2", {}, 80, "lan-red")
-            bodies["Ingress"] = filters.on_ingress(body, step.namespace, step.filter)
+        first_name, bodies = f"beside-{step.host}", {}
+        name = self._tenants.object_name(f"{step.namespace}/{first_name}")
+        word = step.host if step.path == "/" else f"{step.host}2"
+        if step.form in _CLASSES:
+            body = objects.ingress(word, {}, 80, _CLASSES[step.form])
+            bodies["Ingress"] = body
+            if self._tenants.has_nginx:
+                self._for_nginx(body, step.namespace, step.filter)
+            else:
+                filters.on_ingress(body, step.namespace, step.filter)
         elif step.form == "IngressRoute":
-            bodies["IngressRoute"] = filters.ingress_route(step.host, step.filter)
+            bodies["IngressRoute"] = filters.ingress_route(step.host, step.filter, step.path)
         elif step.form == "HTTPRoute":
             gateways = [it for tenant in NAMESPACES for it in steps.gateways_of(tenant)]
-            body = objects.route(f"{step.host}2", {"enabled": "false"}, 80, *gateways)
+            body = objects.route(word, {"enabled": "false"}, 80, *gateways)
             bodies["HTTPRoute"] = filters.on_route(body, step.filter)
             bodies["SecurityPolicy"] = filters.policy(name, step.filter)
-        for kind in ("Ingress", "IngressRoute", "HTTPRoute", "SecurityPolicy"):
+        for kind in ("Ingress", "IngressRoute", "HTTPRoute"):
             self._put(kind, step.namespace, name, bodies.get(kind))
+        self._put("SecurityPolicy", step.namespace, first_name, bodies.get("SecurityPolicy"))
+
+    def plugin(self, step):
+        self._install_traefik()
+        self._tenants.plugins[step.namespace] = step.name
+        spec = {"plugin": {step.name: {"enabled": True}}}
+        self._put("Middleware", step.namespace, "plugin", {"spec": spec})
+        if self._tenants.has_nginx:
+            for applied in [*self._applied.values()]:
+                self.apply(applied)
+            for neighbour in [*self._tenants.beside.values()]:
+                self.neighbour(neighbour)
+
+    def use_nginx(self, _):
+        self._tenants.has_nginx |= not self._tenants.has_classes
+        self._install_traefik()
+
+    def trust(self, step):
+        self._tenants.trusted = step.what
+        if "controllers" in self.settings:
+            self._list_controllers()
+        if "gateways" in self.settings:
+            self._list_gateways()
 
     def share(self, step):
         self._install_gateways()
@@ -150,7 +215,15 @@ class Manifests:
 
     def backend(self, step):
         self._tenants.backends[step.namespace] = step.exists
-        self._put("Service", step.namespace, "web", objects.backend() if step.exists else None)
+        body = objects.backend()
+        if self._has_address and step.namespace == "red":
+            body["spec"]["clusterIP"] = steps.CLUSTER_ADDRESS
+        self._put("Service", step.namespace, "web", body if step.exists else None)
+
+    def assign_address(self):
+        """Give red's Service its cluster address. A real API server would choose one itself."""
+        self._has_address = True
+        self.backend(steps.Backend("red", self._tenants.backends["red"]))
 
     def namespace(self, step):
         self._tenants.namespaces[step.name] = step.annotations
@@ -166,13 +239,21 @@ class Manifests:
 
     def _install_controllers(self):
         """Give each namespace a controller, so that the address of a backend tells whose it is."""
+        for it in NAMESPACES:
+            self._put("Service", it, "controller", objects.controller())
+        self._list_controllers()
+
+    def _list_controllers(self):
         entries = self.settings["controllers"] = []
         # An operator cannot send the server name that HTTPS needs.
         port = 80 if "tunnelNamespace" in self.settings else 443
         for it in NAMESPACES:
-            self._put("Service", it, "controller", objects.controller())
             service = f"{self._site.namespace(it)}/controller:{port}"
-            entries.append({"class": f"edge-{it}", "service": service})
+            entries.append({"class": f"edge-{it}", "service": service, **self._trusted()})
+
+    def _trusted(self):
+        names = filters.trusted(self._tenants.trusted)
+        return {"trusted": names} if names else {}
 
     def _install_gateways(self):
         """The Service of a tenant's Gateway is in a third namespace. Its name tells whose it is."""
@@ -193,16 +274,20 @@ class Manifests:
             entry = {"gateway": "{namespace}/{name}".format(**objects.parent(it))}
             if it not in NAMESPACES or self._tenants.target == "gateway":
                 entry |= {"target": "gateway", "service": f"{PLATFORM}/proxy-{it}:80"}
+                entry |= self._trusted()
             entries.append(entry)
         self.settings |= {"sources": ["ingress", "httproute"], "gateways": entries}
 
-    def _install_traefik(self):
+    def _install_traefik(self, needed=""):
+        for namespace in NAMESPACES if needed == "check" else ():
+            self._put("Middleware", namespace, needed, {"spec": filters.CHECK})
+            self._put("Service", namespace, f"web-{needed}", filters.service(namespace, needed))
         if self._tenants.has_classes:
             return
         self._tenants.has_classes = True
+        controller = _NGINX if self._tenants.has_nginx else _TRAEFIK
         for name in ("edge-red", "lan-red"):
-            body = {"spec": {"controller": "traefik.io/ingress-controller"}}
-            self._site.put("IngressClass", "", name, body)
+            self._site.put("IngressClass", "", name, {"spec": {"controller": controller}})
         for namespace in NAMESPACES:
             for kind, spec in filters.MIDDLEWARES.items():
                 self._put("Middleware", namespace, kind, {"spec": spec})

@@ -4,15 +4,16 @@ from collections import Counter
 from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants, serving
-from tests.histories.asks import Ask
+from tests.histories.asks import Ask, is_strict
 from tests.histories.doors import HAND, LOCKS, OPEN, admitted
 from tests.histories.exceptions import Excuse
 from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
 from tests.histories.outages import target_of
-from tests.histories.steps import HOSTS, PORTS, RECORDS, full_name
+from tests.histories.steps import HOSTS, PORTS, RECORDS, WORDS, full_name
 from tests.histories.strays import Strays
+from tests.histories.take_overs import TakeOvers
 from tests.histories.tenancy import Tenancy
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
@@ -24,6 +25,7 @@ class Referee:
 
     Attributes:
         excused: How often each exception has applied.
+        met: How often a history has reached each of the rare cases that are judged.
         forbidden: The action that the key lacks.
         elsewhere: Returns the resources of a host that Pangolin does not have, by that host.
     """
@@ -32,9 +34,10 @@ class Referee:
         self._server, self._tenants = server, tenants
         self.records = {host: Record(self._excuse) for host in HOSTS}
         self.violations, self.excused, self.forbidden = [], Counter(), ""
-        self.cases, self._made, self._spoiled = {}, set(), set()
+        self.cases, self._made, self._spoiled, self.met = {}, set(), set(), Counter()
         self.tenancy = Tenancy(server, tenants, self)
         self.strays = Strays(tenants, self)
+        self.take_overs = TakeOvers(server, tenants, self)
         self.elsewhere, self.holds = {}, Holds(tenants)
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
@@ -140,9 +143,11 @@ class Referee:
             taken: The host that it may take over.
             strangers: The stacks whose register it cannot see.
         """
+        self.take_overs.deploying(offers, taken)
         for host, case in self.cases.items():
             record = case.record
             record.named.update(*(it.touched for it in case.wishes))
+            record.sources.update(map(self._tenants.source, self._tenants.asking(host)))
             record.may_move |= _is_free(case)
             # Unlike a backend, the address of a DNS record does not tell pic whose it is.
             is_unowned = host in RECORDS and record.lost == "both"
@@ -164,6 +169,9 @@ class Referee:
         for route in serving.anywhere(self._tenants, case.host):
             is_own = record.owner in ("", route.namespace)
             if route.filter == "list" or (is_own and route.filter == "plugin"):
+                return True
+            # The route may have lost a login. `logins` checks that.
+            if is_own and is_strict(case.settings):
                 return True
         if record.may_move and case.asks and all(it.namespace != record.owner for it in case.asks):
             return True
@@ -192,6 +200,7 @@ class Referee:
                 self.report(1, host, invariants.opened(case, old, new))
                 self.report(3, host, invariants.crossed(case, old, new))
                 self._follow(case, old, new)
+        self.take_overs.wrote(routes)
 
     def _may_lack(self, action=""):
         """Say whether the key lacks an action, or any, as far as pic can tell."""
@@ -231,6 +240,8 @@ class Referee:
         for case in self.cases.values():
             self.holds.ended(case, result.held.get(full_name(case.host), ()), is_done=is_done)
             _note_unfinished(case, is_done=is_done)
+            is_foreign = any(not it.stack for it in before[case.host].lives)
+            case.record.had_resource |= bool(case.asks) and not is_foreign
         if result.code == 3:
             self._check_refused(result, before)
         elif not is_done and (luck.struck or result.code is None or self.forbidden in _BASIC):
@@ -272,8 +283,17 @@ class Referee:
             if is_done and case.live(sight):
                 self.report(3, host, invariants.foreign_secret(case.record, sight))
                 self.report(3, host, self._closed_by_rival(case, sight))
+                self.report(2, host, self._kept_although_off(case, held))
                 self._settled(case, sight, held)
                 self._check_output(case, sight, result.hosts or {})
+
+    def _kept_although_off(self, case, held):
+        """Yield a held removal of a host whose sources all say `enabled: "false"`."""
+        tenants, record = self._tenants, case.record
+        if "removed" not in held or case.asks or record.lost or not record.sources:
+            return
+        if record.sources <= set(map(tenants.source, tenants.switched_off(case.host))):
+            yield "a host that is switched off waits for its removal", f"{sorted(record.sources)}"
 
     def may_leave(self, result):
         return self._excuse(Excuse.ORPHAN, applies=result.leaves_orphans)
@@ -291,6 +311,7 @@ class Referee:
         if asks and not held and not any(it.is_flawed for it in asks):
             record.granted, record.may_move, record.lost = [], False, ""
             record.is_moving, record.gateway = False, "" if asks[1:] else asks[0].gateway
+            record.sources = set(map(self._tenants.source, self._tenants.asking(case.host)))
             named = set().union(*(it.named for it in asks))
             if not asks[1:] and not live.is_shared:
                 record.named, record.written = set(asks[0].touched), named
@@ -340,6 +361,18 @@ class Referee:
                     self.report(4, host, found, "status ends with 0, but ")
                 if row["state"] == "ready":
                     self.report(4, host, invariants.wider(case, sight), "status says ready, but ")
+
+    def passed_status(self, held):
+        """Check that no hold keeps a host down while `pic status` ends with 0."""
+        for host, case in self.cases.items():
+            is_wanted = case.asks and all(
+                not it.is_flawed and admitted(it.door) for it in case.asks
+            )
+            was_up = case.record.was_served and case.record.stack == case.stack
+            is_down = host in WORDS and was_up and not self.sights[host].visits
+            if is_wanted and is_down and full_name(host) in held and not case.record.edited:
+                found = "a hold keeps a host down", f"{self.sights[host]}"
+                self.report(4, host, [found], "status ends with 0, but ")
 
     def has_lasting_cause(self, failed):
         """Say whether each of some failed hosts has a cause that only a user can remove."""

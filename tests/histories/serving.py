@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from tests.histories.doors import STRANGERS
 from tests.histories.steps import NAMESPACES, gateways_of
 
 CONTROLLERS = {f"controller-{it}": it for it in NAMESPACES}
@@ -14,6 +15,8 @@ class Served(NamedTuple):
         filter: As in `steps.Filter`.
         is_off: Whether it says `enabled: "false"`.
         asks: Whether it asks for the host.
+        plugin: What its filter runs, if that is a plugin.
+        object_name: Its name in the cluster, which `RenameSource` changes.
     """
 
     name: str
@@ -21,10 +24,26 @@ class Served(NamedTuple):
     filter: str = ""
     is_off: bool = False
     asks: bool = False
+    plugin: str = ""
+    object_name: str = ""
 
     @property
     def namespace(self):
         return self.name.partition("/")[0]
+
+    @property
+    def place(self):
+        """What the approval of a route covers, whatever the route is called."""
+        return self.namespace, self.path
+
+    @property
+    def filtered_place(self):
+        """What the approval of a filter covers."""
+        return *self.place, self.filter, self.plugin
+
+    @property
+    def has_login(self):
+        return self.filter in ("login", "check")
 
 
 def proxies_at(targets):
@@ -43,6 +62,27 @@ def gateways_at(targets):
     return proxies_at(targets).keys() - CONTROLLERS.keys()
 
 
+def is_understood(tenants, proxy):
+    """Say whether pic can tell that a proxy is Traefik, ingress-nginx or Envoy Gateway."""
+    return proxy not in CONTROLLERS or (proxy == "controller-red" and tenants.has_classes)
+
+
+def served_at(tenants, case, sight):
+    """Return the routes behind a live host, in the namespaces that the stack of a case reads."""
+    read = case.settings["namespaces"] or NAMESPACES
+    return {
+        route
+        for proxy in proxies_at(sight.targets)
+        for route in served(tenants, case.host, proxy)
+        if route.namespace in read
+    }
+
+
+def is_reached(sight, route):
+    """Say whether strangers get to a route."""
+    return any(it.path == route.path for it in sight.visits & STRANGERS)
+
+
 def served(tenants, host, proxy):
     """Return the routes that a proxy surely serves. pic may have to count more."""
     gateway = tenants.gateways.get(proxy)
@@ -53,12 +93,11 @@ def served(tenants, host, proxy):
 
 def anywhere(tenants, host):
     """Return the routes of a host at all proxies."""
-    proxies = [*CONTROLLERS, *(it for name in NAMESPACES for it in gateways_of(name))]
-    return {
-        it
-        for proxy in proxies
-        for it in (*_applied(tenants, host, proxy), *_neighbours(tenants, host, proxy))
-    }
+    found = set()
+    for proxy in [*CONTROLLERS, *(it for name in NAMESPACES for it in gateways_of(name))]:
+        found.update(_applied(tenants, host, proxy), _neighbours(tenants, host, proxy))
+    # No proxy here serves an IngressRoute beside nginx, but pic cannot know that.
+    return found | set(_beside(tenants, host, ["IngressRoute"]))
 
 
 def _applied(tenants, host, proxy):
@@ -66,25 +105,37 @@ def _applied(tenants, host, proxy):
         namespace, _, word = name.partition("/")
         is_ingress = tenants.ways[name] == "controller"
         own = f"controller-{namespace}" if is_ingress else tenants.parents[name]
-        if word[0] == host and own == proxy:
+        if tenants.named(name) == host and own == proxy:
             is_off = annotations.get("enabled") == "false"
             path = "/admin" if word.endswith("2") else "/"
-            yield Served(name, path, tenants.filter_of(name), is_off, asks=not is_off)
+            route = Served(name, path, tenants.filter_of(name), is_off, asks=not is_off)
+            yield _completed(tenants, route, name)
+
+
+def _completed(tenants, route, first_name):
+    plugin = tenants.plugin_of(route.namespace) if route.filter == "plugin" else ""
+    return route._replace(plugin=plugin, object_name=tenants.object_name(first_name))
 
 
 def _neighbours(tenants, host, proxy):
-    is_traefik = proxy == "controller-red" and tenants.has_classes
-    forms = ["second class", "IngressRoute"] if is_traefik else []
+    has_classes = proxy == "controller-red" and tenants.has_classes
+    is_traefik = has_classes and not tenants.has_nginx
+    forms = ["second class", "sibling"] * has_classes + ["IngressRoute"] * is_traefik
     if proxy not in CONTROLLERS:
         forms = ["HTTPRoute"]
+    yield from _beside(tenants, host, forms)
     for namespace in NAMESPACES:
-        step = tenants.beside.get((namespace, host))
-        if step and step.form in forms:
-            yield Served(
-                f"{namespace}/{step.form}", "/admin", step.filter, step.form == "HTTPRoute"
-            )
         state = tenants.locals.get((namespace, host), "gone")
         if state != "gone" and proxy in CONTROLLERS:
             # Traefik ignores this list, which is an annotation of nginx.
             is_listed = state == "listed" and not is_traefik
             yield Served(f"{namespace}/local", "/admin", "list" if is_listed else "")
+
+
+def _beside(tenants, host, forms):
+    for namespace in NAMESPACES:
+        step = tenants.beside.get((namespace, host))
+        if step and step.form in forms:
+            is_off = step.form == "HTTPRoute"
+            route = Served(f"{namespace}/{step.form}", step.path, step.filter, is_off)
+            yield _completed(tenants, route, f"{namespace}/beside-{host}")

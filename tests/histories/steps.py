@@ -22,6 +22,9 @@ HOSTS = (*WORDS, *PORTS, *RECORDS)
 # Only `Share` asks for it.
 COMMON_HOST = "e"
 DOMAIN = "example.com"
+PLUGINS = ("bouncer", "geoblock", "waf")
+# That of the Service `web` in `red`.
+CLUSTER_ADDRESS = "10.43.0.10"
 
 step = dataclass(frozen=True, repr=False)
 
@@ -131,8 +134,9 @@ class Local(Step):
 class Filter(Step):
     """Put a `list`, a `login`, a `plugin`, something `harmless` or nothing in front of an Ingress.
 
-    It is written as the proxy of the Ingress reads it, and stays when the Ingress is applied again.
-    From then on, an IngressClass says that the controller of `red` is Traefik.
+    A `check` asks another service, as `forwardAuth` and `auth-url` do. The filter is written as the
+    proxy of the Ingress reads it, and stays when the Ingress is applied again. From then on, an
+    IngressClass says that the controller of `red` is Traefik, unless `UseNginx` came first.
 
     Attributes:
         on_service: Whether a controller finds it on the Service, and not on the Ingress.
@@ -148,11 +152,12 @@ class Filter(Step):
 
 @step
 class Neighbour(Step):
-    """Let a namespace have a route for /admin of a host that does not ask to be exposed.
+    """Let a namespace have a route for a path of a host that does not ask to be exposed.
 
     Attributes:
         form: An Ingress of Traefik's `second class`, an `IngressRoute`, or a disabled `HTTPRoute`
-            on the Gateways of both tenants. An empty one deletes the route.
+            on the Gateways of both tenants. A `sibling` is an Ingress with the class of red's
+            controller and no `enabled`. An empty form deletes the route.
         filter: As in `Filter`.
     """
 
@@ -160,9 +165,36 @@ class Neighbour(Step):
     host: str
     form: str
     filter: str = ""
+    path: str = "/admin"
 
     def details(self):
         return [f"{self.form or 'deleted'} {self.filter}".strip()]
+
+
+@step
+class Plugin(Step):
+    """Let the filter `plugin` of a namespace run another of the `PLUGINS`."""
+
+    namespace: str
+    name: str
+
+
+@step
+class RenameSource(Step):
+    """Create an Ingress or a route under another name, and delete the old one.
+
+    Later steps still call it by its first name. That of a `Neighbour` is like `blue/beside-a`.
+    """
+
+    ingress: str
+
+
+@step
+class RenameHost(Step):
+    """Let an Ingress name another host, also when it is applied again."""
+
+    ingress: str
+    host: str
 
 
 @step
@@ -237,14 +269,20 @@ class Edit(Step):
 
 @step
 class Create(Step):
-    """Make a resource by hand, if the host has none."""
+    """Make a resource by hand, if the host has none.
+
+    Attributes:
+        targets: Each is a path prefix and a backend, as in `/hook web.red:80`, and may end with
+            `exact` or `disabled`. Without any, all paths lead to an address outside the cluster.
+    """
 
     host: str
     parts: dict = field(default_factory=dict)
     private: bool = False
+    targets: tuple = ()
 
     def details(self):
-        return ["private"] if self.private else []
+        return ["private"] * self.private + ["targets"] * bool(self.targets)
 
 
 @step
@@ -290,6 +328,11 @@ class UseOperator(Step):
 
 
 @step
+class UseNginx(Step):
+    """Let the controller of `red` be ingress-nginx, unless a step has already made it Traefik."""
+
+
+@step
 class Approve(Step):
     """Run `pic acknowledge` with digests from the published status; `what` is as for `Up`.
 
@@ -306,7 +349,8 @@ class Up(Step):
 
     Attributes:
         acknowledge: Which digests of a report to pass: those of a host, that of the `refusal`, the
-            one for everything that is `held`, or `all` single ones.
+            one for everything that is `held`, the one for all `warnings` of one cause, or `all`
+            single ones.
         age: 0 takes them from a new `pic diff`. 1 takes them from the last report that had any,
             2 from the one before, and so on.
         again: Whether to pass every digest once more that an earlier deployment got.
@@ -372,6 +416,16 @@ class Target(Step):
 
     def details(self):
         return [self.target]
+
+
+@step
+class Trust(Step):
+    """Set `trusted` for all proxies: each `plugin`, each `check`, or the unknown `proxy` itself."""
+
+    what: tuple
+
+    def details(self):
+        return self.what
 
 
 @step

@@ -5,6 +5,7 @@ import pytest
 from tests.histories import replaying
 from tests.histories.steps import (
     Apply,
+    Create,
     Delete,
     Diff,
     Dns,
@@ -24,6 +25,7 @@ from tests.histories.steps import (
     Ports,
     Rebuild,
     Rename,
+    RenameHost,
     ReplaceSite,
     Set,
     Settle,
@@ -31,6 +33,7 @@ from tests.histories.steps import (
     Status,
     Target,
     Up,
+    UseNginx,
     UseOperator,
 )
 
@@ -425,6 +428,48 @@ FOUND = {
         Rebuild(),
         Apply("red/b", annotations=PASSWORD),
         Up(),
+        Up(),
+    ],
+    "a take-over publishes no further path": [
+        Create("d", targets=("/hook web.red:80",)),
+        Apply("red/d2"),
+        Up(take_over="d"),
+    ],
+    "a path that opts in does not publish its sibling": [
+        Set({"tenants": "one"}),
+        Neighbour("red", "a", "sibling", path="/"),
+        Apply("red/a2", through=True),
+        Up(),
+    ],
+    "the end of a block publishes no route that its approval has not shown": [
+        Neighbour("red", "a", "HTTPRoute"),
+        Apply("red/a", annotations=BLOCK, route="gateway"),
+        Up(acknowledge="a"),
+        Apply("red/a", route="gateway"),
+        Up(acknowledge="a"),
+    ],
+    "a lost auth-url is not silent": [
+        Set({"tenants": "one"}),
+        UseNginx(),
+        Apply("red/a", through=True),
+        Filter("red/a", "check"),
+        Up(),
+        Filter("red/a", ""),
+        Up(),
+    ],
+    "a renamed host is held if it would lose a whitelist from the dashboard": [
+        Apply("red/a"),
+        Up(),
+        Edit("a", "whitelist", ("eve@example.org",)),
+        RenameHost("red/a", "d"),
+        Up(),
+    ],
+    "a sibling that returns first to a new cluster does not switch its host off": [
+        Set({"tenants": "one"}),
+        Neighbour("red", "a", "sibling"),
+        Apply("red/a2", through=True),
+        Up(),
+        Rebuild(),
         Up(),
     ],
 }

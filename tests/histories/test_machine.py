@@ -8,6 +8,7 @@ import pytest
 
 from dev.pangolin_api.messages import Request
 from tests.histories import choosing, replaying, steps, troubles
+from tests.histories.choosing_reach import ReachChooser
 from tests.histories.exceptions import Excuse
 from tests.histories.steps import Apply, Approve, Create, Pause, Settle, Status, Up
 
@@ -19,6 +20,7 @@ BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "
 @pytest.fixture(scope="module")
 def histories():
     plain = [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
+    plain += [choosing.history(Random(it), 30, chooser=ReachChooser) for it in range(100)]  # noqa: S311
     random = Random(1)  # noqa: S311
     woven = [troubles.woven(random, it) for it in plain]
     return [*(choosing.watched(random, it) for it in woven[:10]), *woven]
@@ -34,7 +36,7 @@ def test_a_thousand_histories_have_each_step_and_each_annotation(histories):
 
 
 def test_a_printed_history_can_be_read_again(histories):
-    for history in histories[:100]:
+    for history in histories[::10]:
         assert replaying.from_text(replaying.as_text(history)) == history
 
 

@@ -12,6 +12,7 @@ from tests.histories import dashboard, steps
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.invariants import ENDS_WELL
+from tests.histories.logins import Logins
 from tests.histories.luck import Luck
 from tests.histories.manifests import Manifests
 from tests.histories.outages import Outages
@@ -19,6 +20,7 @@ from tests.histories.pangolin_resources import PangolinResources
 from tests.histories.proxies import Proxies
 from tests.histories.referee import Referee
 from tests.histories.registers import Registers
+from tests.histories.renames import Renames
 from tests.histories.site import PIHOLE_URL, Result
 from tests.histories.steps import HOSTS, NAMESPACES, PLATFORM, PORTS, STACKS, full_name
 from tests.histories.watching import Watcher
@@ -64,7 +66,9 @@ class World:
     def __init__(self, site):
         self.site, self.server, self.tenants = site, site.server, Tenants()
         self.referee = Referee(self.server, self.tenants)
-        self.proxies = Proxies(self.server, self.tenants, self.referee)
+        self.logins = Logins(self.tenants, self.referee)
+        self.proxies = Proxies(self.server, self.tenants, self.referee, self.logins)
+        self._renames = Renames(self.tenants, self.referee)
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
@@ -121,7 +125,10 @@ class World:
         self.referee.edited()
 
     def _create(self, step):
-        dashboard.create(self.server, step.host, step.parts, private=step.private)
+        if any(steps.CLUSTER_ADDRESS in it for it in step.targets):
+            self._manifests.assign_address()
+        place = {"private": step.private, "targets": step.targets}
+        dashboard.create(self.server, step.host, step.parts, **place)
         self.referee.edited()
 
     def _remove(self, step):
@@ -206,7 +213,8 @@ class World:
 
     def _pause(self, step):
         self.site.pause(hours=step.hours)
-        self.referee.paused(step.hours)
+        for judge in (self.referee, self.proxies, self.logins, self._renames):
+            judge.paused(step.hours)
         self._approvals.expire()
 
     def _begin(self, stack, **seen):
@@ -303,6 +311,9 @@ class World:
             if not self._registers.is_hidden:
                 rows = {it["host"]: it for it in document.get("resources", ())}
                 self.referee.shown(rows, result.code)
+            if result.code == 0 and self._registers.is_seen(step.stack):
+                self.referee.passed_status(result.held)
+                self.logins.passed_status()
 
     def _diff(self, step):
         if step.stack in self._namespaces:
@@ -364,7 +375,8 @@ class World:
             self._begin(step.stack, sees_namespaces=False)
             for stack in STACKS:
                 self._registers.forget(stack, "both")
-        for judge in (self.proxies, self.referee.tenancy, self.referee.strays):
+        referee = self.referee
+        for judge in (self.logins, self.proxies, self._renames, referee.tenancy, referee.strays):
             judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
@@ -375,16 +387,22 @@ class World:
             if any(now.get(key) != it for key, it in untouchable[name].items()):
                 self.referee.report(6, "", [(f"{name} is changed", f"{now}")])
         self.server.luck = Luck()
-        is_done = result.code in (0, 8) and not luck.struck and not self.referee.forbidden
-        review = cache(partial(self._document, step.stack))
-        self.referee.strays.deployed(result, luck.unread, is_done=is_done)
-        self.proxies.deployed(review, is_done=is_done, is_deep=step.full)
-        self.referee.tenancy.deployed(result, is_done=is_done)
-        self._outages.deployed(luck.unread, result, review)
+        self._judge(step, result, luck)
         if watcher and result.code is not None:
             watcher.run_ended(result.report, result.code)
         self._count(result, luck)
         return result
+
+    def _judge(self, step, result, luck):
+        is_done = result.code in (0, 8) and not luck.struck and not self.referee.forbidden
+        review = cache(partial(self._document, step.stack))
+        self.referee.strays.deployed(result, luck.unread, is_done=is_done)
+        self.referee.take_overs.deployed(result, is_done=is_done)
+        self._renames.deployed(result, is_done=is_done)
+        self.proxies.deployed(result, review, is_done=is_done, is_deep=step.full)
+        self.logins.deployed(result, review, is_done=is_done, is_deep=step.full)
+        self.referee.tenancy.deployed(result, is_done=is_done)
+        self._outages.deployed(luck.unread, result, review)
 
     def _document(self, stack):
         return json.loads(self.ask(stack, "diff", "--output", "json").out or "{}")

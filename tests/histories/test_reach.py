@@ -1,0 +1,199 @@
+"""Short histories about what strangers reach: pic keeps each rule, and the referee would notice."""
+
+import pytest
+
+from tests.histories import replaying
+from tests.histories.steps import (
+    CLUSTER_ADDRESS,
+    Apply,
+    Create,
+    Delete,
+    Edit,
+    Filter,
+    Neighbour,
+    Plugin,
+    RenameHost,
+    RenameSource,
+    Set,
+    Trust,
+    Up,
+    UseNginx,
+)
+
+pytestmark = pytest.mark.slow
+
+POLICY = Set({"hostPolicy": dict.fromkeys(("red", "blue"), ("*.example.com",))})
+HOLD = Set({"foreignProtection": "hold"})
+# The steps that install each proxy, and the way of a source through it.
+PROXIES = {
+    "Traefik": ([], {"through": True}),
+    "nginx": ([UseNginx()], {"through": True}),
+    "Envoy": ([], {"route": "gateway"}),
+    "Traefik's Gateway": ([], {"route": "hosted"}),
+}
+each_proxy = pytest.mark.parametrize("proxy", PROXIES)
+
+
+def answers(*parts, host="a", path="/"):
+    """Return how far a stranger gets after each part of a history that breaks no invariant."""
+    found = []
+    with replaying.new_world() as world:
+        for part in parts:
+            for step in part:
+                world.do(step)
+            found.append(world.server.reach(f"{host}.example.com", path))
+    assert not world.violations, replaying.account(world)
+    return found
+
+
+def behind(proxy):
+    """Return the steps that begin a history at a proxy, and the source of `a` there."""
+    installing, way = PROXIES[proxy]
+    return [POLICY, *installing, Apply("red/c")], Apply("red/a", **way)
+
+
+def symptoms(history, misled):
+    """Return what the referee finds if pic gets other objects than the steps say."""
+    with replaying.new_world() as world:
+        for step in history:
+            if isinstance(step, Up):
+                misled(world.site.cluster)
+            world.do(step)
+    return [it.symptom for it in world.violations]
+
+
+@pytest.mark.parametrize(
+    "targets",
+    [
+        ("/hook web.red:80",),
+        ("/ web.red:80 exact",),
+        ("/ web.red:80 disabled", "/hook web.red:80"),
+        ("/ web.red:80", "/admin api.red.svc:80 disabled", "/hook api.red.svc:80"),
+    ],
+)
+def test_a_take_over_that_reaches_more_waits_for_its_approval(targets):
+    asking = [Create("a", targets=targets), Apply("red/a")]
+    with replaying.new_world() as world:
+        for step in (*asking, Up(take_over="a")):
+            world.do(step)
+        waiting = world.referee.sights["a"].lives[0].stack
+        replaying.play(world, [Up(take_over="a", acknowledge="a")])
+
+    assert not world.violations, replaying.account(world)
+    assert (waiting, world.referee.sights["a"].lives[0].stack) == ("", "prod")
+
+
+@pytest.mark.parametrize("address", ["web.red", "web.red.svc", CLUSTER_ADDRESS])
+def test_another_spelling_of_the_service_needs_no_approval(address):
+    history = [Create("a", targets=(f"/ {address}:80",)), Apply("red/a"), Up(take_over="a")]
+
+    world = replaying.replay(history)
+
+    assert (world.violations, world.referee.sights["a"].lives[0].stack) == ([], "prod")
+
+
+def test_a_renamed_host_waits_for_the_approval_that_it_loses_its_password():
+    protected = [Apply("red/c"), Apply("red/a"), Up(), Edit("a", "password", value=True)]
+    renamed = [*protected, RenameHost("red/a", "b"), Up(), Up()]
+
+    assert answers(renamed, [Up(acknowledge="b")], host="b") == ["nothing", "open"]
+
+
+@each_proxy
+@pytest.mark.parametrize("kind", ["login", "check"])
+def test_a_lost_login_blocks_a_host_until_it_returns_or_is_approved(proxy, kind):
+    start, source = behind(proxy)
+    login, none = Filter("red/a", kind), Filter("red/a", "")
+    public = [*start, HOLD, login, source, Up(acknowledge="a")]
+
+    found = answers(public, [none, Up()], [login, Up()], [none, Up()], [Up(acknowledge="a"), Up()])
+
+    assert found == ["open", "blocked", "open", "blocked", "open"]
+
+
+@each_proxy
+def test_a_host_that_returns_without_its_login_waits_for_an_approval(proxy):
+    start, source = behind(proxy)
+    away = [*start, Filter("red/a", "login"), source, Up(), Delete("red/a"), Up()]
+
+    found = answers([*away, Filter("red/a", ""), source, Up()], [Up(acknowledge="a")])
+
+    assert found == ["nothing", "open"]
+
+
+@each_proxy
+def test_an_approved_filter_outlasts_its_route_but_not_its_content(proxy):
+    start, source = behind(proxy)
+    approved = [*start, Filter("red/a", "plugin"), source, Up(acknowledge="a")]
+    renamed = [RenameSource("red/a"), Up()]
+
+    found = answers(
+        approved, renamed, [Delete("red/a"), Up(), source, Up()], [Plugin("red", "waf"), *renamed]
+    )
+
+    assert found == ["open", "open", "open", "blocked"]
+
+
+def test_a_proxy_that_pic_cannot_read_waits_until_it_is_trusted():
+    unread = [POLICY, HOLD, Apply("blue/a", through=True), Up()]
+
+    assert answers(unread, [Trust(("proxy",)), Up()]) == ["nothing", "open"]
+
+
+def _hide_siblings(cluster):
+    cluster.delete("Ingress", "red", "beside-a")
+
+
+def _hide_logins(cluster):
+    cluster.put("Middleware", "red", "login", {"spec": {"compress": {}}})
+
+
+def _add_login(cluster):
+    if ("Middleware", "red", "harmless") in cluster.objects and cluster.all("ConfigMap") == []:
+        cluster.put("Middleware", "red", "harmless", {"spec": {"basicAuth": {"secret": "users"}}})
+
+
+def _change_plugin(cluster):
+    if ("Ingress", "red", "a-v1") in cluster.objects:
+        cluster.put("Middleware", "red", "plugin", {"spec": {"plugin": {"other": {}}}})
+
+
+THROUGH = Apply("red/a", through=True)
+LOGIN, NONE = Filter("red/a", "login"), Filter("red/a", "")
+
+
+@pytest.mark.parametrize(
+    ("symptom", "history", "misled"),
+    [
+        (
+            "a host begins to expose a route that has not opted in",
+            [Neighbour("red", "a", "sibling", path="/"), Apply("red/a2", through=True), Up()],
+            _hide_siblings,
+        ),
+        (
+            "nothing warns that a host has lost the login of its proxy",
+            [LOGIN, THROUGH, Up(), NONE, Up()],
+            _hide_logins,
+        ),
+        (
+            "a host returns or moves without the login of its proxy",
+            [Apply("red/c"), LOGIN, THROUGH, Up(), Delete("red/a"), Up(), NONE, THROUGH, Up()],
+            _hide_logins,
+        ),
+        (
+            "a host is blocked although no route of its owner has lost a login",
+            [HOLD, Filter("red/a", "harmless"), THROUGH, Up(), NONE, Up()],
+            _add_login,
+        ),
+        (
+            "an approval does not last",
+            [Filter("red/a", "plugin"), THROUGH, Up(acknowledge="a"), RenameSource("red/a"), Up()],
+            _change_plugin,
+        ),
+    ],
+    ids=["sibling", "lost login", "returning host", "block", "approval"],
+)
+def test_the_referee_notices_what_pic_does_if_it_is_misled(symptom, history, misled):
+    replaying.check([POLICY, *history])
+
+    assert symptoms([POLICY, *history], misled) == [symptom]
