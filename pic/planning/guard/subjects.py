@@ -510,11 +510,13 @@ class HostSubjects:
             counts = source.key not in desired.ignored or _is_off(source, desired)
             if counts and source.namespace in subject.entry.owners:
                 sources.append(source)
-        # An Ingress of another controller also switches pic off by dropping its opt-in.
-        return bool(sources) and all(
-            _is_off(it, desired) or desired.ignored.get(it.key, NO_STOP).reason is Ignored.LOCAL
-            for it in sources
-        )
+        for source in sources:
+            # An Ingress of another controller also switches pic off by dropping its opt-in. But if
+            # pic has forgotten the host's sources, that Ingress may never have opted in.
+            is_local = desired.ignored.get(source.key, NO_STOP).reason is Ignored.LOCAL
+            if not _is_off(source, desired) and (subject.is_awaited or not is_local):
+                return False
+        return bool(sources)
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live host is removed because another stack had it first."""
