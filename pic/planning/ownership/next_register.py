@@ -499,12 +499,18 @@ class RegisterBuilder:
         return Bucket(self.settings.stack_id or bucket.stack_id, self.cluster_id, serial)
 
     def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
-        """Return the entries that still matter: present, lately removed, or with a protection."""
+        """Return the entries that still matter: present, lately removed, or with a protection.
+
+        The entry of a held host matters too, since the digest that this run prints covers it.
+        """
         memory = self.memory
         return {
             name: it
             for name, it in entries.items()
-            if not it.gone or memory.is_recent(it.gone) or memory.remembers_protection(it)
+            if not it.gone
+            or name in self.held
+            or memory.is_recent(it.gone)
+            or memory.remembers_protection(it)
         }
 
 
