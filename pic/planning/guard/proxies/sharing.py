@@ -81,11 +81,8 @@ class SharedHostGuard:
             return
         # This is None unless the host is live or in the register.
         known_host = self._hosts.known.get(planned.host)
-        if (
-            known_host
-            and self._is_live_behind(known_host, virtual_host)
-            and not moves.changes_owners(known_host.entry, planned)
-        ):
+        is_behind = known_host and self._is_live_behind(known_host, virtual_host)
+        if known_host and is_behind and not moves.changes_owners(known_host.entry, planned):
             self._judge_live(known_host, planned, virtual_host)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
         elif self._request.snapshot.shows_what_is_new:
@@ -96,7 +93,10 @@ class SharedHostGuard:
                 entry = HostEntry(planned.host, *planned.key)
                 host = known_host or HostSubject(planned.host, entry, None, planned)
                 noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-                self.changes.append(unapproved.change(host, f"away from the {noun}"))
+                change = unapproved.change(host, f"away from the {noun}")
+                if is_behind:
+                    change = replace(change, meanwhile="stays with its present owners")
+                self.changes.append(change)
             logins = self._logins(planned, virtual_host)
             if former_host and logins.lost:
                 self.changes.append(logins.change(former_host))

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from pic.model.register import bucket_of
 from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, stack_with_traefik
 from tests.support.wording import says
 
@@ -137,3 +138,35 @@ def test_a_run_that_approves_one_host_prints_a_digest_for_the_others(with_error_
     stack.up(acknowledge=re.findall(r"--acknowledge (\w+)", message)[0])
 
     assert [it["host"] for it in warnings(stack)] == ["d.example.com"]
+
+
+def test_the_digest_of_a_returning_host_outlasts_the_run_that_prints_it(stack):
+    # A new host makes the run rewrite the bucket that has the expired entry.
+    names = (f"{it}.example.com" for it in range(100))
+    neighbour = next(it for it in names if bucket_of(it) == bucket_of(HOST))
+    stack.exposed()
+    stack.exposed("red/other", "b.example.com")
+    stack.up()
+    stack.site.delete("Ingress", "red", "web")
+    stack.up()
+    stack.site.pause(days=2)
+    stack.exposed(theirs=PLUGIN)
+    stack.exposed("red/new", neighbour)
+
+    digest = stack.held()["shared"]["digest"]
+    stack.up()
+
+    assert (stack.up(acknowledge=digest), stack.route()) == (0, OPEN)
+
+
+def test_a_host_that_waits_for_its_new_namespace_stays_at_the_proxy(stack):
+    stack.settings |= {"tenants": "one", "hostPolicy": None}
+    stack.exposed()
+    stack.up()
+    stack.site.delete("Ingress", "red", "web")
+    stack.exposed("blue/web", theirs=PLUGIN)
+
+    printed = stack.pic("up", "--yes").out
+
+    assert stack.route() == OPEN
+    assert says(printed, "stays with its present owners", varying=DIGESTS)
