@@ -161,7 +161,10 @@ class Logins:
         sure = {it for it in lost if serving.is_reached(sight, it) or host in self._plain}
         is_read = all(serving.is_understood(tenants, it) for it in proxies)
         if is_read and not any(it.is_flawed for it in case.asks):
-            sure.update(it for it in serving.served_at(tenants, case, sight) if it.has_login)
+            routes = serving.served_at(tenants, case, sight)
+            # A login does not protect a path at which the proxy may choose an open route.
+            open_paths = {it.path for it in routes if not it.has_login}
+            sure.update(it for it in routes if it.path not in open_paths)
         self._sure[host] = sure
 
     def _doubt(self, case, sight):

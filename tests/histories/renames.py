@@ -59,8 +59,7 @@ class Renames:
             )
             if old := self._left(case, sights[host]):
                 for new in WORDS:
-                    is_new = not (sights[new].lives or cases[new].record.was_served)
-                    if is_new and old.sources & self._asking(new):
+                    if not sights[new].lives and old.sources & self._asking(new):
                         self._old[new] = old
         approved = {it.host for it in offers if it.verdict in ("weakened", "moved")}
         for host, old in [*self._old.items()]:
@@ -71,6 +70,9 @@ class Renames:
         """Return a live host that nothing asks for any more; otherwise None."""
         record, live = case.record, case.live(sight)
         if live is None or self._asking(case.host) or case.host not in self._sources:
+            return None
+        # With an operator, pic sees no dashboard, and tenants can edit the objects that it sees.
+        if case.host in self._referee.elsewhere:
             return None
         by_hand = {part: it for part, it in record.edited.items() if part not in record.named}
         if record.excuse(Excuse.NEVER_READ, applies=bool(by_hand and self._referee.forbidden)):

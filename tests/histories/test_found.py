@@ -472,6 +472,14 @@ FOUND = {
         Rebuild(),
         Up(),
     ],
+    "a route that was always switched off does not lift the limit on removals": [
+        Set({"maxRemovals": 0}),
+        Apply("red/a"),
+        Up(),
+        Neighbour("red", "a", "HTTPRoute"),
+        Apply("red/b", route="hosted"),
+        Delete("red/a"),
+    ],
 }
 
 

@@ -499,7 +499,8 @@ class HostSubjects:
         """Say whether a live host still has sources, and all of them have switched pic off.
 
         A live host records only some of its sources, and behind a Gateway none. So the sources that
-        name the host count too, but only in a namespace that is known to own it.
+        name the host count too, but only in a namespace that is known to own it. One that has never
+        asked for the host must not excuse the deletion of those that have.
         """
         if not (isinstance(subject, HostSubject) and subject.live):
             return False
@@ -507,7 +508,9 @@ class HostSubjects:
         sources = [self._sources_by_uid[uid] for uid in uids]
         for source in desired.named_by.get(subject.id, ()):
             # A source that pic ignores anyway, such as an Ingress of another class, does not count.
-            counts = source.key not in desired.ignored or _is_off(source, desired)
+            counts = source.key not in desired.ignored or (
+                _is_off(source, desired) and _may_have_asked(source, subject)
+            )
             if counts and source.namespace in subject.entry.owners:
                 sources.append(source)
         for source in sources:
@@ -711,6 +714,16 @@ def _is_off(source: Ingress, desired: Desired) -> bool:
     """Say whether a source has `enabled: "false"`, or inherits that from its Gateway."""
     is_inherited = desired.ignored.get(source.key) is selection.DISABLED
     return is_inherited or annotations.read(source.annotations).enabled is Switch.OFF
+
+
+def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
+    """Say whether the register has a source for a host, or pic has forgotten its sources."""
+    from pic.planning.hosts.proxies.virtual_hosts import mark_of  # noqa: PLC0415 - few runs need it
+
+    entry = host.entry
+    if host.is_awaited or source.owner.entry == entry.source:
+        return True
+    return entry.proxy is not None and mark_of(source.about) in entry.proxy.sources
 
 
 def _with_stack(namespace: str, stack: str) -> str:

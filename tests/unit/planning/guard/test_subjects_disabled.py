@@ -66,6 +66,12 @@ def test_a_deleted_route_counts_although_routes_opt_in_one_by_one(gateways):
     assert held == {HOST: "removed"}
 
 
+def test_a_route_that_was_always_off_does_not_excuse_the_deletion_of_another():
+    before = [[gateway(), WEB], [gateway(), WEB, off(API)]]
+
+    assert held_after([THROUGH], before, [gateway(), off(API)]) == {HOST: "removed"}
+
+
 def test_a_guest_does_not_make_the_removal_of_a_host_exempt():
     before = [[gateway(), WEB], [gateway(), WEB, GUEST]]
 
