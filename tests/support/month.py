@@ -159,13 +159,14 @@ class Month:
         return result
 
     def _deploy(self, *flags):
-        """Run `pic up` and `pic status`, and return the digest to approve; None if all is well."""
-        results = self._pic("up", "--yes", *flags), self._pic("status")
-        text = " ".join(" ".join(it.out + it.err for it in results).split())
-        for_all = re.search(rf"To (?:approve|accept it for) all\b[^.]*?{_DIGEST}", text)
-        if found := for_all or re.search(_DIGEST, text):
-            return found[1]
-        assert [it.code for it in results] == [0, 0], "\n".join(self.printed)
+        """Run `pic up` and then `pic status`, until one offers a digest; return it, or None."""
+        for words in (("up", "--yes", *flags), ("status",)):
+            result = self._pic(*words)
+            text = " ".join((result.out + result.err).split())
+            for_all = re.search(rf"To (?:approve|accept it for) all\b[^.]*?{_DIGEST}", text)
+            if found := for_all or re.search(_DIGEST, text):
+                return found[1]
+            assert result.code == 0, "\n".join(self.printed)
         return None
 
     def _send_and_watch(self, method, url, body, headers):
