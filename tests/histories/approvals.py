@@ -14,6 +14,7 @@ _DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16})\b")
 # The verdict that the digest in a notice stands for.
 _OFFERS = {"HostConflict": "moved", "SharedUnapproved": "shared", "UnknownFilter": "shared"}
 _OFFERS |= {"ProxyLoginLost": "lost"}
+_SHARING = re.compile("would also expose|to trusted in")
 _REMOVALS = re.compile(r"(record|host)s? would be removed: (.*)")
 
 
@@ -62,7 +63,7 @@ class Approvals:
         for digest, choices, host, verdict in _shown(document):
             if case := self._referee.cases.get(host):
                 world = case.record.owner, case.asks, serving.anywhere(self._tenants, host)
-                asked = reach.behind_proxies(self._tenants, host, reach.asked(self._tenants, host))
+                asked = reach.behind_proxies(self._tenants, case, reach.asked(self._tenants, host))
                 world += asked, self._is_public(case)
                 offers.append(Offer(digest, choices, host, verdict, *world))
             elif host == COMMON_HOST:
@@ -114,20 +115,28 @@ def _shown(document):
     of_all = _DIGEST.search(document.get("heldCommand") or "")
     for held in document.get("held", ()):
         host = short_name(held["host"])
-        if "digest" in held:
-            yield held["digest"], (host, "all"), host, held["verdict"]
-        if of_all:
-            yield of_all[1], ("held",), host, held["verdict"]
+        for verdict in _verdicts(held):
+            if "digest" in held:
+                yield held["digest"], (host, "all"), host, verdict
+            if of_all:
+                yield of_all[1], ("held",), host, verdict
     for notice in document.get("notices", ()):
-        if notice["reason"] in _OFFERS:
-            yield from _in_warning(notice)
+        yield from _in_warning(notice)
     refusal = _refusal(document)
     if offer := _DIGEST.search(refusal):
         for host in _removed_by(refusal):
             yield offer[1], ("refusal", "all"), host, "refused"
 
 
+def _verdicts(held):
+    """Return what a held change asks to approve. A take-over has all its causes in one."""
+    is_also_shared = held["verdict"] == "weakened" and _SHARING.search(held.get("reason", ""))
+    return [held["verdict"], "shared"] if is_also_shared else [held["verdict"]]
+
+
 def _in_warning(notice):
+    if notice["reason"] not in _OFFERS:
+        return
     host = short_name(notice["host"])
     # Before its own digest, a warning may have one for all hosts with the same cause.
     digests, choices = _DIGEST.findall(notice["message"]), ((host, "all"), ("warnings",))

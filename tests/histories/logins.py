@@ -75,10 +75,6 @@ class Logins:
         routes = [it for it in self._anywhere(case.host) if namespace in ("", it.namespace)]
         return any(it.path in had and not it.has_login for it in routes)
 
-    def was_public(self, host):
-        """Say whether nothing but a lost login has closed a host since it was last public."""
-        return host in self._plain
-
     def may_block(self, case):
         return is_strict(case.settings) and self.may_be_lost(case, case.record.owner)
 

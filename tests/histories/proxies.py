@@ -44,6 +44,8 @@ class Proxies:
         self._server, self._tenants, self._referee = server, tenants, referee
         self._consents, self._logins, self._met = Consents(tenants, referee), logins, referee.met
         self._before, self._led, self._settled, self._may_open = {}, {}, {}, set()
+        # The public hosts that pic may have blocked for a lost login.
+        self._suspended = set()
 
     def paused(self, hours):
         self._consents.paused(hours)
@@ -95,6 +97,7 @@ class Proxies:
             if last:
                 report(1, host, self._led_around(case, sight, last))
                 report(3, host, self._opened(case, sight, last))
+            self._note_suspension(case, sight)
             # Only a deep read finds a rule from the dashboard, which may open a login.
             is_known = is_deep or "rules" not in case.record.edited
             if not (is_done and is_known and all(it.stack == case.stack for it in sight.lives)):
@@ -123,11 +126,19 @@ class Proxies:
         """Check a host that kept strangers out after the last run."""
         if last.sight.visits & STRANGERS or not sight.visits & STRANGERS:
             return
+        # The block for a lost login ends with the loss, and the host is then public as before.
+        if case.host in self._suspended:
+            return
         for proxy in sorted(serving.proxies_at(sight.targets)):
             self._met["a host behind a proxy opens to strangers"] += 1
-            if not self._logins.was_public(case.host):
-                for cause, detail in self._exposed(case, sight, proxy):
-                    yield f"a host that loses its block or login exposes {cause}", detail
+            for cause, detail in self._exposed(case, sight, proxy):
+                yield f"a host that loses its block or login exposes {cause}", detail
+
+    def _note_suspension(self, case, sight):
+        if sight.visits or not sight.lives or any(it.door.blocked for it in case.wishes):
+            self._suspended.discard(case.host)
+        elif self._before[case.host].visits & STRANGERS and self._logins.may_block(case):
+            self._suspended.add(case.host)
 
     def _exposed(self, case, sight, proxy):
         """Yield what a host that counts as new exposes at a proxy without an approval."""

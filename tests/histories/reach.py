@@ -9,7 +9,7 @@ from dev.pangolin_api import Visitor
 from dev.pangolin_api.routes import reach
 from tests.histories import serving
 from tests.histories.doors import PLACES
-from tests.histories.steps import CLUSTER_ADDRESS, PLATFORM, full_name
+from tests.histories.steps import CLUSTER_ADDRESS, NAMESPACES, PLATFORM, full_name
 
 # Between them, they tell apart all paths and kinds of match that the steps can write.
 PROBES = ("/", "/hook", "/hook/x", "/admin", "/admin/x")
@@ -42,13 +42,16 @@ def _service(url):
     return re.sub(r"\.(?:\w+-)?([a-z]+)(?:\.svc(?:\.cluster\.local)?)?:", r".\1:", address)
 
 
-def behind_proxies(tenants, host, found):
-    """Return some paths and backends with the Services of a proxy's routes in its place."""
-    resolved = set()
+def behind_proxies(tenants, case, found):
+    """Return some paths and backends, with the Services of a proxy's routes in place of the proxy.
+
+    The routes of the namespaces that a stack does not read have an approval of their own.
+    """
+    resolved, read = set(), case.settings["namespaces"] or NAMESPACES
     for path, backend in found:
         proxies = serving.proxies_at([backend.replace(":", ".svc:")])
-        routes = [it for proxy in proxies for it in serving.served(tenants, host, proxy)]
-        routes = [it for it in routes if path.startswith(it.path)]
+        routes = [it for proxy in proxies for it in serving.served(tenants, case.host, proxy)]
+        routes = [it for it in routes if path.startswith(it.path) and it.namespace in read]
         longest = max((it.path for it in routes), key=len, default="")
         for route in routes:
             if route.path == longest:

@@ -224,7 +224,8 @@ class Referee:
         if new.backends:
             record.stack, record.was_served = case.stack, True
         if old.lives and not new.lives:
-            if self._may_lack():
+            # Tenants can edit an operator's objects, so pic remembers no protection from those.
+            if self._may_lack() or case.host in self.elsewhere:
                 record.lose_unread()
             record.may_move |= self._excuse(Excuse.MEMORY_LOST, applies=record.lost == "both")
             # pic has to read a host before it deletes it.

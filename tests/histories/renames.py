@@ -61,7 +61,8 @@ class Renames:
                 for new in WORDS:
                     if not sights[new].lives and old.sources & self._asking(new):
                         self._old[new] = old
-        approved = {it.host for it in offers if it.verdict in ("weakened", "moved")}
+        # Each of these holds shows the access that the new host would get.
+        approved = {it.host for it in offers if it.verdict in ("weakened", "moved", "shadowing")}
         for host, old in [*self._old.items()]:
             if host in approved or not self._is_still_due(cases[host], old):
                 del self._old[host]

@@ -52,7 +52,9 @@ class TakeOvers:
         """Return the part of a reach that the resource made by hand did not have."""
         # Whether a visitor gets past the door is a matter of the first invariant.
         before = self._foreign[host].of_all
-        return reach.behind_proxies(self._tenants, host, found - before) - before
+        return (
+            reach.behind_proxies(self._tenants, self._referee.cases[host], found - before) - before
+        )
 
     def deployed(self, result, *, is_done):
         """Check each of the resources after a deployment."""
