@@ -10,7 +10,7 @@ import pytest
 
 from tests.engine.history_sites import WAYS, open_site
 from tests.histories import choosing, replaying
-from tests.histories.steps import Apply, Edit, Lose, Up
+from tests.histories.steps import Apply, Create, Edit, Lose, RenameHost, Up
 from tests.histories.world import World
 
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
@@ -44,6 +44,19 @@ def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
     with open_site(way, plane, tools) as site:
         world = replaying.play(World(site), history)
     assert not world.violations, replaying.account(world)
+
+
+@pytest.mark.parametrize("way", ["pulumi up", "component"])
+def test_a_take_over_and_a_renamed_host_wait_for_their_approvals(plane, tools, way):
+    history = [Apply("red/c"), Apply("red/a"), Up(), Edit("a", "password", value=True)]
+    history += [RenameHost("red/a", "d"), Create("b", targets=("/hook 172.16.0.9:80",))]
+    history += [Apply("red/b"), Up(take_over="b")]
+    with open_site(way, plane, tools) as site:
+        world = World(site)
+        for step in history:
+            world.do(step)
+    assert not world.violations, replaying.account(world)
+    assert world.counts["held weakened"] == 2, replaying.account(world)
 
 
 def test_a_block_that_a_refresh_has_put_into_the_state_stays(plane, tools):

@@ -47,7 +47,6 @@ class Record:
         was_served: Whether it has ever had a backend.
         is_leaving: Whether a run has begun to remove it, so that pic may count from then.
         lost: `register` or `both`, if the stack has lost that and not deployed the host since.
-        had_resource: Whether a stack has ever had a resource for it, or has tried to make one.
         is_displaced: Whether its resource had another name when the last deployment began.
         sources: Those that pic may have noted for it, as in `Tenants.source`.
         forgotten: The locks that it had at such a loss, which pic then takes for those of others.
@@ -68,7 +67,6 @@ class Record:
     was_served: bool = False
     is_leaving: bool = False
     lost: str = ""
-    had_resource: bool = False
     is_displaced: bool = False
     sources: set = field(default_factory=set)
     forgotten: set = field(default_factory=set)

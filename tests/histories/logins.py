@@ -44,7 +44,9 @@ class Logins:
         self._before, self._approved = self._referee.sights, set()
         for offer in offers:
             if offer.verdict in _APPROVING and offer.host in WORDS:
-                kept = {(it.name, it.path) for it in offer.routes if it.has_login}
+                # A Gateway still has a route whose visitors Pangolin sends straight to the Service.
+                passed = [it for it in offer.routes if self._tenants.ways.get(it.name) != ""]
+                kept = {(it.name, it.path) for it in passed if it.has_login}
                 sure = self._sure[offer.host]
                 sure -= {it for it in sure if (it.name, it.path) not in kept}
                 if offer.verdict == "lost" and offer.routes == self._anywhere(offer.host):

@@ -241,8 +241,6 @@ class Referee:
         for case in self.cases.values():
             self.holds.ended(case, result.held.get(full_name(case.host), ()), is_done=is_done)
             _note_unfinished(case, is_done=is_done)
-            is_foreign = any(not it.stack for it in before[case.host].lives)
-            case.record.had_resource |= bool(case.asks) and not is_foreign
         if result.code == 3:
             self._check_refused(result, before)
         elif not is_done and (luck.struck or result.code is None or self.forbidden in _BASIC):

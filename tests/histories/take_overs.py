@@ -27,6 +27,8 @@ class TakeOvers:
     def __init__(self, server, tenants, referee):
         self._server, self._tenants, self._referee = server, tenants, referee
         self._foreign, self._approved = {}, defaultdict(set)
+        # The hosts for which a stack has had a resource, or has tried to get one.
+        self._remembered = set()
 
     def deploying(self, offers, taken):
         """Note a deployment that gets the digests of some offers, and may take a host over."""
@@ -64,8 +66,9 @@ class TakeOvers:
                 is_held = "weakened" in result.held.get(full_name(host), ())
                 self._referee.report(9, host, self._misjudged(case, foreign, is_held=is_held))
         for host in WORDS:
-            if any(it.stack for it in self._referee.sights[host].lives):
-                self._referee.records[host].had_resource = True
+            is_foreign = any(not it.stack for it in self._referee.sights[host].lives)
+            if self._referee.cases[host].asks and not (is_foreign and is_done):
+                self._remembered.add(host)
         self._foreign = {}
         if is_done:
             self._approved.clear()
@@ -82,7 +85,7 @@ class TakeOvers:
         if new and is_open and sight.lives != (foreign.live,):
             yield "a held take-over changes the resource", f"{foreign.live} becomes {sight}"
         # pic may remember the protection of a resource that it once had for the host.
-        if case.record.had_resource:
+        if case.host in self._remembered:
             return
         if foreign.live.door == OPEN and asked <= foreign.of_all:
             yield "a take-over that reaches no more is held", f"{sorted(foreign.of_all)}"
