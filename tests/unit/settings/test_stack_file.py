@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from pic.core.errors import SettingsError
-from pic.settings.parse import Settings, TargetName, parse, value_problems
+from pic.settings.parse import ForeignProtection, Settings, TargetName, parse, value_problems
 from pic.settings.stack_file import EXAMPLE, FOLDER, PROJECT, StackFile, stacks
 from tests.support.wording import says
 
@@ -225,6 +225,7 @@ def test_the_example_holds_settings_that_exist() -> None:
         targets=(TargetName.PANGOLIN_API,),
         pangolin_url="https://api.example.com",
         pangolin_org="home",
+        foreign_protection=ForeignProtection.HOLD,
     )
 
 
