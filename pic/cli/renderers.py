@@ -15,7 +15,8 @@ from pic.settings.stack_file import short_name, stacks
 # The job of a schedule sets this for its `pic up`.
 SCHEDULE_VARIABLE = "PIC_SCHEDULE"
 _READING_VERBS = ("plan", "diff", "explain", "status")
-_STACK_ID = re.compile(r"(pic:)?stackId=\w+")
+# Without these overrides, a command would find other hosts, and so accept no digest.
+_REPEATED = re.compile(r"(pic:)?(stackId|takeOver)=[\w.,:-]+")
 
 
 class PullRequestRenderer(Renderer):
@@ -101,9 +102,8 @@ def choose(
 
 
 def _stack_flags(options: argparse.Namespace) -> str:
-    """Return the flags with which the user has named the stack."""
+    """Return the flags with which the user has named the stack and the hosts that it takes over."""
     stack = getattr(options, "stack", None)
-    if not stack:
-        return ""
-    ids = [it for it in getattr(options, "config", ()) if _STACK_ID.fullmatch(it)]
-    return f"--stack {stack}" + "".join(f" --config {it}" for it in ids)
+    pairs = filter(_REPEATED.fullmatch, getattr(options, "config", ()))
+    flags = [f"--stack {stack}"] if stack else []
+    return " ".join([*flags, *(f"--config {it}" for it in pairs)])

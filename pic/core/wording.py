@@ -57,7 +57,9 @@ class Renderer:
 
     def for_stack(self, stack: str) -> Self:
         """Return a renderer that names the stack, even if the user has not."""
-        return replace(self, stack_flags=self.stack_flags or f"--stack {stack}")
+        if "--stack " in self.stack_flags:
+            return self
+        return replace(self, stack_flags=f"--stack {stack} {self.stack_flags}".rstrip())
 
     def setting(self, key: str) -> str:
         """Return the name under which the user sets a setting."""

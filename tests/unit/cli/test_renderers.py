@@ -16,6 +16,14 @@ def test_a_proposed_command_keeps_the_id_of_a_stack_that_a_flag_gave():
     )
 
 
+def test_the_approval_of_a_take_over_repeats_the_flag_that_asks_for_it():
+    renderers.choose(Namespace(stack=None, config=["takeOver=a.example.com,tcp:5432"]), {})
+
+    flags = "--config takeOver=a.example.com,tcp:5432 --acknowledge 12"
+    assert wording.approval("12") == f"pic up {flags}"
+    assert wording.current().for_stack("prod").approval("12") == f"pic up --stack prod {flags}"
+
+
 def test_a_run_of_a_watcher_names_its_program_and_the_namespace_of_its_register():
     variables = {"PIC_WATCHER": "true", "PIC_PROGRAM": "picctl"}
 
