@@ -302,6 +302,11 @@ class Memory:
             and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.logins))
         )
 
+    def remembers_approvals(self, entry: HostEntry | RecordEntry) -> bool:
+        """Say whether an entry has approvals at a proxy. They last 30 days after a removal."""
+        has_approvals = isinstance(entry, HostEntry) and bool(entry.shared)
+        return has_approvals and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
+
     def inherited(self, host: str) -> OtherStackEntry[HostEntry] | None:
         """Return the entry of another stack that has a host now or had it last; else None."""
         if self.other_stacks is None:

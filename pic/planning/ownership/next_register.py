@@ -499,7 +499,7 @@ class RegisterBuilder:
         return Bucket(self.settings.stack_id or bucket.stack_id, self.cluster_id, serial)
 
     def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
-        """Return the entries that still matter: present, lately removed, or with a protection.
+        """Return the entries that still matter: present, lately removed, protected or approved.
 
         The entry of a held host matters too, since the digest that this run prints covers it.
         """
@@ -511,6 +511,7 @@ class RegisterBuilder:
             or name in self.held
             or memory.is_recent(it.gone)
             or memory.remembers_protection(it)
+            or memory.remembers_approvals(it)
         }
 
 

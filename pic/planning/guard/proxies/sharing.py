@@ -178,10 +178,11 @@ class SharedHostGuard:
         The register keeps them in `shared`, so that nobody is asked twice, even if the host
         returns.
         """
-        entry = self._request.memory.entry(resource.host)
+        memory = self._request.memory
+        entry = memory.entry(resource.host) or memory.register.hosts.get(resource.host)
         if entry is None or moves.changes_owners(entry, resource):
             return set()
-        return set(entry.shared)
+        return set(entry.shared if memory.remembers_approvals(entry) else ())
 
     def _policy(self, resource: Resource) -> AccessPolicy:
         """Return whom Pangolin will let into a host once the resource is deployed."""

@@ -51,6 +51,17 @@ def test_it_survives_a_route_that_is_renamed_or_loses_a_path(approved, paths, ru
     assert (approved.up(), approved.route(), approved.notices()) == (0, OPEN, {})
 
 
+@pytest.mark.parametrize(("days", "held"), [(10, []), (31, ["shared"])])
+def test_it_outlasts_the_reservation_of_a_removed_host_for_a_while(approved, days, held):
+    approved.site.delete("Ingress", "red", "web")
+    approved.up()
+    approved.site.pause(days=days)
+    approved.up()
+    approved.exposed(theirs=PLUGIN, spec=with_paths("/app"))
+
+    assert [*approved.held()] == held
+
+
 def test_it_survives_a_second_route_that_is_away_for_a_while(stack):
     stack.exposed()
     stack.ingress("red/web2", theirs=PLUGIN)
