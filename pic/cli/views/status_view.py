@@ -171,7 +171,7 @@ class Shown:
             ),
             text.sources(self.sources, view),
             text.render_held(self.held),
-            down and f"Down until you approve: {down}",
+            down and f"A hold takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
             accounts.line(self.sources, words),
         )

@@ -39,6 +39,7 @@ from pic.planning.ownership.next_register import RegisterBuilder
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
+_TOGETHER = ". Its digest counts only together with those of the host's other held changes"
 _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
 
@@ -113,6 +114,11 @@ class _Guard:
             need_approval = self._need_approval(host_verdicts, record_verdicts, proxy_changes)
         approved_digests = {self._digests.of(it) for it in approved}
         held = [it for it in need_approval if self._digests.of(it) not in approved_digests]
+        # A host that waits at its proxy and is not live gets no entry that could keep an approval.
+        waiting = ids_of(it for it in held if it.tokens and it.subject.live is None)
+        in_vain = [it for it in approved if it.subject.id in waiting]
+        held += [replace(it, reason=it.reason + _TOGETHER) for it in in_vain]
+        approved = [it for it in approved if it.subject.id not in waiting]
         return _Decision(host_verdicts, record_verdicts, approved, held, warnings)
 
     def _need_approval(

@@ -40,7 +40,7 @@ _STAYS = {
 }
 _LOGIN_AND_BLOCK_PARTS = {LOGIN: LOGINS, BLOCK: frozenset({Part.BLOCKED})}
 _UNMANAGED_NOTE = (
-    "Under this or an earlier name, the host had protection that was set outside pic. A new"
+    "Under this or an earlier name, the host had protection that was set outside pic{}. A new"
     " resource would not have that protection"
 )
 
@@ -184,8 +184,10 @@ class _WidenedHost:
         # So does any widening of a resource that pic takes over, since others have protected it.
         is_taken_over = bool(self.host.current and self.host.current.offered)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
+        locks = [LOCKS[it] for it in before.locks if it not in self.host.entry.access.locks]
+        note = _UNMANAGED_NOTE.format("".join(f", such as its {it}" for it in locks[:1]))
         for change in self._changes(restrict(before, self.wanted)):
-            reason = f"{change.reason}. {_UNMANAGED_NOTE}" if loses_unmanaged else change.reason
+            reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
             older = older_differences.get(change.ends_login_or_block)
             yield replace(
                 change,

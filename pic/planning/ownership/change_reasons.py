@@ -6,6 +6,7 @@ ignored, does not get the host, or no longer asks for it.
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
 from pic.core import wording
@@ -43,7 +44,10 @@ def of_protection(
     lost: dict[str, set[str]] = defaultdict(set)
     # An object that is `going`, which means being deleted, still shows what the host had.
     for live in (*inventory.ours, *inventory.going):
-        http = live.spec.http
+        http, entry = live.spec.http, request.memory.entry(live.host)
+        # No annotation has asked for the block that pic sets during a hold.
+        if entry and entry.withheld and not entry.block_access:
+            http = replace(http, block_access=False)
         if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
             for name in _lost(http, resource.spec.http):
                 lost[live.host].add(name)

@@ -4,6 +4,7 @@ It follows Pangolin's own order: switch, block, rules, and then any one login me
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
@@ -49,7 +50,8 @@ class AccessMethods:
         if live.offered:
             own = OPEN  # pic has not taken the host over yet, so it has set nothing.
         elif entry:
-            own = entry.declared
+            # The register does not have the block that pic sets during a hold.
+            own = replace(entry.declared, blocked=entry.block_access or entry.withheld)
         else:
             own = resource.spec.policy if resource else OPEN
         return cls(live, own, explained.now, explained.virtual_host)

@@ -1,9 +1,9 @@
 """Finds the routes that have lost their login at the proxy. An external check counts as a login.
 
-A route has three *marks*, for its object, its path and its host. The register remembers the marks
-that only routes with a login have. A login is lost once only routes without one have such a mark.
-So pic notices the loss even if the route is renamed, returns or moves, and an owner can still add
-an open path beside a login.
+A route has three *marks*, for its object, its path and its host. The register remembers each path
+with a login, and the objects and hosts whose routes all have one. A login is lost once only routes
+without one have such a mark. So pic notices the loss even if the route is renamed, returns or
+moves, and an owner can still add an open path beside a login.
 """
 
 from collections import defaultdict
@@ -30,7 +30,7 @@ class ProxyLogins:
 
     Attributes:
         names: The names of the filters that are a login, or have replaced one.
-        marks: The marks that only routes with a login have.
+        marks: The marks that the routes with a login give the register.
         open_marks: The marks of the routes without a login.
         before: What pic last saw at this proxy.
         lost: The routes that have lost their login, and that strangers can reach.
@@ -106,12 +106,13 @@ def compared(
             logins[route] = _replacements(filters[route], before)
     open_routes = [it for it in routes if not logins[it]]
     open_marks = set().union(*(marks[it] for it in open_routes))
+    protected_paths = set().union(*(_path_marks(it) for it in routes if logins[it]))
     lost = [it for it in open_routes if marks[it] & vacated]
     # A policy is named after its kind. If pic may not list that kind, the login may still be there.
     is_unread = any(it.partition(" ")[0] in unlisted for it in before.logins)
     return ProxyLogins(
         set().union(*logins.values()),
-        set().union(*marks.values()) - open_marks,
+        (set().union(*marks.values()) - open_marks) | protected_paths,
         open_marks,
         before,
         [] if is_unread else [it for it in lost if strangers.can_reach(it.rule.paths, policy)],
@@ -121,8 +122,12 @@ def compared(
 
 def _marks(route: ProxyRoute, host: str) -> set[str]:
     """Return the marks of a route. A wildcard route or a default backend has none for the host."""
-    marks = {mark_of(route.about), *(digest_of(it)[:8] for it in route.shown)}
+    marks = {mark_of(route.about), *_path_marks(route)}
     return marks | {_HOST_MARK} if route.host == host else marks
+
+
+def _path_marks(route: ProxyRoute) -> set[str]:
+    return {digest_of(it)[:8] for it in route.shown}
 
 
 def _logins(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
@@ -134,5 +139,9 @@ def _logins(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
 
 
 def _replacements(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
-    """Return the names of the new filters, such as a plugin, that may stand in for a login."""
-    return {it.filter.name for it in filters if it.may_protect} - set(before.filters)
+    """Return the names of the new filters, such as a plugin, that may stand in for a login.
+
+    pic warns about each of them. A trusted filter has no warning, and may only set headers.
+    """
+    found = {it.filter.name for it in filters if it.may_protect and not it.is_trusted}
+    return found - set(before.filters)

@@ -226,10 +226,10 @@ def trusted_name(found: Filter) -> str:
     """Return what a user must add to the setting `trusted` to accept a filter, or else "".
 
     For a Middleware (`apps-auth@kubernetescrd`), a class or another object (`Kind namespace/name`),
-    that is its name. For an annotation, it is `prefix/key=VALUE`. No other filter can be trusted.
+    that is its name. For an annotation, it is `prefix/key=value`. No other filter can be trusted.
     """
     if "@" in found.name or found.name.startswith(("IngressClass ", "GatewayClass ")):
         return found.name
     if "/" not in found.name:
         return ""
-    return found.name if " " in found.name else f"{found.name}=VALUE"
+    return found.name if " " in found.name else f"{found.name}=<its value>"

@@ -33,7 +33,7 @@ def with_path(path):
 def stack():
     """A host behind a password, and a second host, so that the first can go."""
     with stack_with_traefik() as stack:
-        trusted = [f"red-{it}@kubernetescrd" for it in ("check", "bouncer", "oidc")]
+        trusted = [f"red-{it}@kubernetescrd" for it in ("check", "bouncer")]
         stack.settings["controllers"] = [{**TRAEFIK, "trusted": trusted}]
         stack.middleware("door", **PASSWORD)
         stack.middleware("check", **CHECK)
@@ -90,6 +90,16 @@ def test_a_strict_stack_blocks_the_host_until_the_loss_is_settled(stack, way_out
     assert LOST not in stack.notices()
 
 
+def test_reports_do_not_blame_others_or_an_annotation_for_that_block(stack):
+    stack.exposed()
+    stack.up(foreignProtection="hold")
+    explained = stack.pic("explain", HOST, foreignProtection="hold").out
+    assert ("is blocked" in explained, "not set by pic" in explained) == (True, False)
+
+    stack.exposed(theirs=DOOR)
+    assert "block-access" not in stack.pic("diff").out
+
+
 @pytest.mark.parametrize(
     ("key", "path"), [("red/web", "/app"), ("red/main", "/"), ("red/main", "/app")]
 )
@@ -106,6 +116,20 @@ def test_a_plugin_that_was_there_before_does_not_hide_the_loss(stack):
     stack.exposed(theirs=behind("bouncer"))
 
     assert "red-check" in stack.notices()[LOST]
+
+
+def test_a_trusted_filter_need_not_be_a_check(stack):
+    stack.exposed(theirs=behind("bouncer"))
+
+    assert LOST in stack.notices()
+
+
+def test_an_open_route_with_the_same_path_answers_once_the_other_has_gone(stack):
+    stack.exposed("blue/web")
+    assert (stack.up(), LOST in stack.notices()) == (0, False)
+
+    stack.site.delete("Ingress", "red", "web")
+    assert "blue/web" in stack.held()["weakened"]["reason"]
 
 
 def test_a_middleware_that_becomes_harmless_is_lost(stack):
@@ -201,6 +225,20 @@ def test_a_host_does_not_return_without_its_login(stack, key, days):
 
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, None)
     assert (stack.up(acknowledge=digest), stack.notices(), stack.route()) == (0, {}, OPEN)
+
+
+def test_the_holds_of_a_host_that_is_not_live_say_that_they_pass_only_together(stack):
+    stack.site.delete("Ingress", "red", "web")
+    stack.up()
+    stack.exposed()
+    stack.ingress("blue/web2")
+    digests = {verdict: it["digest"] for verdict, it in stack.held().items()}
+
+    for verdict, digest in digests.items():
+        held = stack.held(acknowledge=digest)
+        assert (len(held), "only together" in held[verdict]["reason"]) == (2, True)
+        assert (stack.up(acknowledge=digest), stack.route()) == (8, None)
+    assert (stack.up(acknowledge=",".join(digests.values())), stack.route()) == (0, OPEN)
 
 
 def test_a_host_returns_with_its_login(stack):
