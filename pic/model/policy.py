@@ -230,6 +230,12 @@ def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
     return rules
 
 
+def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
+    """Say whether some rules deny every request."""
+    rules = reached(rules)
+    return is_exhaustive(rules) and all(it.action == DENY for it in rules)
+
+
 def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether every request matches one of the rules."""
     return DENY_EVERY_ADDRESS.issubset(rules) or any(rule.is_total for rule in rules)

@@ -12,6 +12,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.policy import refuses_everyone
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
@@ -74,12 +75,12 @@ class RunContext:
 
     @property
     def kept_down(self) -> set[str]:
-        """The hosts that their sources want up, and that the guard blocks or does not declare."""
+        """The hosts that their sources want up, and that the guard closes or does not declare."""
         # A resource of others goes on serving while its take-over is held.
         serving: list[Resource | LiveResource] = [it for it in self.snapshot.live if it.offered]
         serving += self.plan.resources
-        wanted = {it.host for it in self.log.desired.resources if not it.spec.http.block_access}
-        return wanted - {it.host for it in serving if not it.spec.http.block_access}
+        wanted = {it.host for it in self.log.desired.resources if _is_up(it)}
+        return wanted - {it.host for it in serving if _is_up(it)}
 
     @property
     def settings(self) -> Settings:
@@ -282,3 +283,9 @@ def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
     source = Reading(snapshot, context.transport, context.detail_reader, observed=True)
     new = gather(context.config, source, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)
+
+
+def _is_up(resource: Resource | LiveResource) -> bool:
+    """Say whether a resource declares neither a block nor rules that refuse every visitor."""
+    policy = resource.spec.policy
+    return not (policy.blocked or refuses_everyone(policy.rules))

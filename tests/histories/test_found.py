@@ -480,6 +480,13 @@ FOUND = {
         Apply("red/b", route="hosted"),
         Delete("red/a"),
     ],
+    "the status fails while held rules refuse every visitor": [
+        Apply("red/a", annotations={"rules": "- allow cidr 10.0.0.0/8\n- deny path /*"}),
+        Up(),
+        Apply("red/a", annotations={"rules": "- deny path /admin/*"}),
+        Up(),
+        Status(),
+    ],
 }
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core.remedies import Deploy
-from pic.model.access import ALLOW, DENY, LOCKS, NAMES, AccessRule
+from pic.model.access import ALLOW, LOCKS, NAMES, AccessRule
 from pic.model.knowledge import Basis
 from pic.model.notices import Reason, Stop
 from pic.model.policy import (
@@ -17,8 +17,8 @@ from pic.model.policy import (
     Part,
     is_bypassed,
     is_evadable,
-    is_exhaustive,
     reached,
+    refuses_everyone,
 )
 from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, remark, unverified
 from pic.model.widening import widenings
@@ -73,6 +73,8 @@ def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
         )
     elif host.is_kept_down:
         message = "a hold keeps it blocked" if is_blocked else "the next deployment takes it down"
+        if refuses_everyone(host.live.policy.rules):
+            message = "a hold keeps rules that refuse every visitor"
         advice = "Approve or undo its held change, or follow its warning"
         yield HostProblem(Link.PROTECTION, ReadyState.ERROR, message, advice=advice)
     elif is_blocked and host.planned and host.planned.spec.policy.blocked:
@@ -247,7 +249,7 @@ def _rule_remarks(actual: AccessPolicy, asked: AccessPolicy) -> Iterator[HostPro
         if admits_everyone and asked.has_login and rule in asked.rules:
             message = f"its own rule {rule} lets visitors in without the login"
             yield remark(message, f"If that is not intended, remove it from {annotation}")
-    if is_exhaustive(rules) and all(it.action == DENY for it in rules):
+    if refuses_everyone(rules):
         place = annotation if rules[-1] in asked.rules else "Pangolin's dashboard"
         message = f"its rules refuse every visitor ({_first_few(list(map(str, rules)))})"
         advice = f"If that is not intended, change them in {place}"
