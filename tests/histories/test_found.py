@@ -472,6 +472,16 @@ FOUND = {
         Rebuild(),
         Up(),
     ],
+    "a record of the old cluster is not adopted while no register can note the doubt": [
+        Dns("blue", "a/A"),
+        Up(),
+        Rebuild(new_id=True),
+        Dns("red", "b/A"),
+        Set({"piholeTakeOver": "pic"}),
+        HideRegister(),
+        Up(),
+        Up(),
+    ],
     "a route that was always switched off does not lift the limit on removals": [
         Set({"maxRemovals": 0}),
         Apply("red/a"),

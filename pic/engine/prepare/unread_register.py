@@ -45,15 +45,21 @@ def kept(context: RunContext, state: StackState) -> RunContext:
 
 def without_inferred(context: RunContext, state: StackState) -> RunContext:
     """Keep out of the state what pic has only found, since no register can note that doubt."""
-    plan, memory = context.plan, context.memory
-    needed = {*state.resources, *state.records, *context.changes.names}
+    plan, memory, changes = context.plan, context.memory, context.changes
+    # Such a host may still need a block. Such a record would only get this cluster's marker.
+    needed = {*state.resources, *state.records, *(it.host for it in changes.written)}
 
     def is_left(name: str, owners: Sequence[Owner]) -> bool:
         return not owners and name not in needed and memory.is_inferred(name)
 
     resources = tuple(it for it in plan.resources if not is_left(it.host, it.owners))
     records = tuple(it for it in plan.records if not is_left(record_id(it), it.owners))
-    return replace(context, plan=replace(plan, resources=resources, records=records))
+    updated = tuple(it for it in changes.records.updated if it.record in records)
+    return replace(
+        context,
+        plan=replace(plan, resources=resources, records=records),
+        changes=replace(changes, records=replace(changes.records, updated=updated)),
+    )
 
 
 def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
