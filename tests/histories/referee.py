@@ -41,6 +41,8 @@ class Referee:
         self.elsewhere, self.holds = {}, Holds(tenants)
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
+        # By stack and host: what was asked for and what was live when a run left a held host down.
+        self._down = {}
         self.sights = self._look(server.routes)
 
     def _excuse(self, excuse, *, applies=True):
@@ -239,7 +241,9 @@ class Referee:
         for host, *found in self.holds.passed(self.cases, before, self.sights):
             self.report(7, host, [found])
         for case in self.cases.values():
-            self.holds.ended(case, result.held.get(full_name(case.host), ()), is_done=is_done)
+            held = result.held.get(full_name(case.host), ())
+            self.holds.ended(case, held, is_done=is_done)
+            self._note_down(case, held, is_done=is_done)
             _note_unfinished(case, is_done=is_done)
         if result.code == 3:
             self._check_refused(result, before)
@@ -364,14 +368,20 @@ class Referee:
     def passed_status(self, held):
         """Check that no hold keeps a host down while `pic status` ends with 0."""
         for host, case in self.cases.items():
-            is_wanted = case.asks and all(
-                not it.is_flawed and admitted(it.door) for it in case.asks
-            )
-            was_up = case.record.was_served and case.record.stack == case.stack
-            is_down = host in WORDS and was_up and not self.sights[host].visits
-            if is_wanted and is_down and full_name(host) in held and not case.record.edited:
+            # Otherwise the next deployment may bring the host up.
+            is_deployed = self._down.get((case.stack, host)) == (case.asks, self.sights[host])
+            is_wanted = all(not it.is_flawed and admitted(it.door) for it in case.asks)
+            if is_deployed and is_wanted and full_name(host) in held and not case.record.edited:
                 found = "a hold keeps a host down", f"{self.sights[host]}"
                 self.report(4, host, [found], "status ends with 0, but ")
+
+    def _note_down(self, case, held, *, is_done):
+        sight = self.sights[case.host]
+        is_own = all(it.stack == case.stack for it in sight.lives)
+        is_down = is_done and held and case.asks and is_own and not sight.visits
+        self._down[case.stack, case.host] = None
+        if is_down and case.host in WORDS:
+            self._down[case.stack, case.host] = case.asks, sight
 
     def has_lasting_cause(self, failed):
         """Say whether each of some failed hosts has a cause that only a user can remove."""
