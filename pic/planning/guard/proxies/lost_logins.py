@@ -46,13 +46,14 @@ class ProxyLogins:
 
     @property
     def token(self) -> str:
-        """The routes in `lost` with their paths, as a message shows and a digest covers them."""
-        return " and ".join(it.shown for it in by_object(self.lost))
+        """A hash of the routes in `lost` and their paths, which an approval covers."""
+        return digest_of(*(it.shown for it in by_object(self.lost)))
 
     def change(self, host: HostSubject) -> GuardedChange:
         """Return the change by which strangers reach the routes that have lost their login."""
         gone = " and ".join(sorted(set(self.before.logins) - self.names)) or "a login"
-        reason = f"the proxy no longer has {gone} in front of {self.token}"
+        routes = " and ".join(it.shown for it in by_object(self.lost))
+        reason = f"the proxy no longer has {gone} in front of {routes}"
         stays = "protection" if host.live else "unpublished state"
         return GuardedChange(
             Verdict.WEAKENED, host, (stays, "public"), reason, tokens=(self.token,), cause=gone

@@ -57,6 +57,7 @@ class SharedHostGuard:
         # The hosts that are blocked until the loss of their proxy's login is approved.
         self._without_login: set[str] = set()
         self._is_strict = request.settings.foreign_protection is ForeignProtection.HOLD
+        self._can_block = request.snapshot.schema.protection
         for planned in hosts.planned.values():
             self._judge(planned)
 
@@ -111,7 +112,6 @@ class SharedHostGuard:
         blocks the host if the owner's route has caused it and the target can block, or becomes an
         offer, which only warns.
         """
-        can_block = self._request.snapshot.schema.protection
         unapproved = self._unapproved(planned, virtual_host, self._approved(planned))
         logins = self._logins(planned, virtual_host)
         if _opens(host.approved, self._policy(planned)) or _would_open(host, unapproved):
@@ -122,12 +122,12 @@ class SharedHostGuard:
             found += [logins.change(host)] if logins.lost else []
             self.changes += [replace(it, parts=frozenset(Part)) for it in found]
             return
-        if unapproved.blocks and can_block:
+        if unapproved.blocks and self._can_block:
             self.changes.append(unapproved.change(host, "blocked"))
         elif unapproved.items and not planned.spec.http.block_access:
             self.offers.append(unapproved.change(host, ""))
         is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.lost)
-        if is_by_owner and self._is_strict and can_block:
+        if is_by_owner and self._is_strict and self._can_block:
             self.changes.append(logins.change(host))
             self._without_login.add(host.id)
         elif logins.lost:
@@ -257,7 +257,7 @@ class SharedHostGuard:
                     ),
                 )
                 self._block(builder, unapproved, is_reported=host in held_for_sharing)
-                if is_login_lost and host in self._without_login:
+                if is_login_lost and host in self._without_login and self._can_block:
                     self._withhold(builder, resource)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
@@ -323,7 +323,7 @@ class SharedHostGuard:
         """
         virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
         resource = builder.resources[host]
-        if not self._request.snapshot.schema.protection:
+        if not self._can_block:
             return
         policy, about = self._policy(resource), self._about(resource)
         if lists := virtual_host.bypassed(policy):
