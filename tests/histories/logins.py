@@ -110,7 +110,7 @@ class Logins:
             if is_done and is_known and case.live(sight):
                 if host in self._approved:
                     self._possible[host] &= self._anywhere(host)
-                referee.report(9, host, self._unnoticed(case, sight, reached, review))
+                referee.report(9, host, self._unnoticed(case, sight, reached, result, review))
                 referee.report(9, host, self._blocked(case, sight, held))
                 self._remember(case, sight, lost, held)
             elif case.stack == case.record.stack:
@@ -124,13 +124,13 @@ class Logins:
         ways = [serving.proxies_at(it.targets).keys() for it in (before, after)]
         return not before.lives or ways[0] != ways[1]
 
-    def _unnoticed(self, case, sight, reached, review):
+    def _unnoticed(self, case, sight, reached, result, review):
         if not reached:
             return
         self._referee.met["strangers reach a route that has lost its login"] += 1
         if is_strict(case.settings) and any(it.namespace in sight.backends for it in reached):
             yield "a host that has lost the login of its proxy is not blocked", f"{reached}"
-        elif not is_told(review, case.host, WARNING):
+        elif not is_told(review, case.host, WARNING, result=result):
             yield "nothing warns that a host has lost the login of its proxy", f"{reached}"
 
     def _blocked(self, case, sight, held):

@@ -105,7 +105,7 @@ class Proxies:
             report(3, host, self._dropped(case, sight, last))
             report(2, host, self._bypassed(case, sight))
             report(4, host, self._unreported(case, sight, review))
-            report(4, host, self._unverified(case, sight, review))
+            report(4, host, self._unverified(case, sight, result, review))
             report(7, host, self._asked_in_vain(case, sight, result))
             if last and last.sight.targets == sight.targets and last.sight.visits >= STRANGERS:
                 self._check_unknown(case, sight, last)
@@ -204,7 +204,7 @@ class Proxies:
                 if not is_told(review, case.host, *_WARNINGS[cause]):
                     yield f"nothing warns of a public route that {cause}", f"{route} at {sight}"
 
-    def _unverified(self, case, sight, review):
+    def _unverified(self, case, sight, result, review):
         """Yield what pic cannot verify, and exposes without a warning."""
         # With `hold`, an approval ends these warnings.
         if is_strict(case.settings) or not case.asks or any(it.is_flawed for it in case.asks):
@@ -213,13 +213,13 @@ class Proxies:
         is_unread = any(map(self._is_unread, serving.proxies_at(sight.targets)))
         if is_unread and any(is_reached(sight, it) for it in routes):
             self._met["a public host has a proxy that pic cannot read"] += 1
-            if not is_told(review, case.host, "UnknownFilter"):
+            if not is_told(review, case.host, "UnknownFilter", result=result):
                 yield "nothing warns of a proxy that pic cannot read", f"{sight}"
         for route in sorted(routes):
             is_check = route.filter == "check" and "check" not in self._tenants.trusted
             if is_check and is_reached(sight, route):
                 self._met["a public route has an external check"] += 1
-                if not is_told(review, case.host, "UnknownFilter"):
+                if not is_told(review, case.host, "UnknownFilter", result=result):
                     yield "nothing warns of an external check", f"{route} at {sight}"
 
     def _asked_in_vain(self, case, sight, result):
