@@ -497,6 +497,16 @@ FOUND = {
         Up(),
         Status(),
     ],
+    "a host that has to stay at its proxy keeps its block": [
+        Set({"tenants": "one"}),
+        Apply("red/a", route="gateway"),
+        Up(),
+        Neighbour("blue", "a", "HTTPRoute", filter="login"),
+        Apply("red/a", annotations=BLOCK),
+        Up(),
+        Apply("red/a"),
+        Up(),
+    ],
 }
 
 

@@ -168,6 +168,10 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         # let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
         wanted = _without_locks(resource, host, foreign_locks)
+    opens = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
+    if opens and host.entry.proxy and any(it.tokens for it in changes):
+        # The host stays at its old proxy, and the guard has judged only the routes of the new way.
+        held_parts = frozenset(Part)
     # The held parts stay as they were approved, and all others follow the plan.
     allowed = wanted.taking(host.approved, held_parts)
     if host.current is None and (foreign_locks or any(it.ignores_limit for it in changes)):
