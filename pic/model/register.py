@@ -66,7 +66,8 @@ class ProxyEntry:
         address: The proxy's Service and port.
         logins: The names of the logins in front of the host's routes.
         filters: The same for address lists and unknown filters.
-        public: A mark for each route that strangers reached, and each kind that pic could not list.
+        public: A mark for each route that strangers reached, each unapproved filter that they
+            passed, and each kind that pic could not list.
         sources: A mark for each route that has asked for the host, as long as it is served there.
         protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
     """

@@ -23,11 +23,14 @@ class Consents:
         self._shown, self._public = defaultdict(set), defaultdict(set)
         # By host: what an approval surely covers, and the stack, owner and proxy that it is for.
         self._lasting, self._scope = defaultdict(set), {}
+        # By host: those of `_public` that were approved since pic last lost its memory.
+        self._remembered = defaultdict(set)
 
     def approve(self, offer):
         self._shown[offer.host] |= offer.routes
         if offer.is_public:
             self._public[offer.host] |= offer.routes
+            self._remembered[offer.host] |= offer.routes
 
     def has_any(self, host):
         return bool(self._shown[host])
@@ -64,6 +67,8 @@ class Consents:
         scopes = {self._scope_of(case, it) for it in self._tenants.asking(case.host)}
         is_other = scopes - {self._scope.get(case.host)}
         is_short_lived = record.owner in case.settings.get("ephemeral", ())
+        if record.lost:
+            self._remembered[case.host].clear()
         if record.lost or not record.approved or is_other or is_short_lived or record.edited:
             lasting.clear()
         # A change of what an approval covers ends it, even if it is taken back.
@@ -89,7 +94,7 @@ class Consents:
         if not (asking and sight.visits >= STRANGERS):
             return
         self._scope[case.host] = self._scope_of(case, asking[0])
-        shown = {it.filtered_place for it in self._public[case.host]}
+        shown = {it.filtered_place for it in self._remembered[case.host]}
         for route in serving.served_at(self._tenants, case, sight):
             # A sibling on a public host gets no warning, so it may have no approval.
             is_asked_for = route.asks or route.is_off or route.namespace not in sight.backends
@@ -107,7 +112,10 @@ class Consents:
         found = []
         for route in routes:
             is_sibling = route.name.endswith(("/sibling", "/local", "/IngressRoute"))
-            has_agreed = route.asks or (is_sibling and _lies_within(route, opted_in))
+            # Traefik's prefix /admin also matches /admins, which nginx's does not.
+            is_wider = tenants.has_nginx and route.name.endswith("/IngressRoute")
+            within = opted_in & {"/"} if is_wider else opted_in
+            has_agreed = route.asks or (is_sibling and _lies_within(route, within))
             is_plain = route.filter in ("", "harmless", "login", "check", *tenants.trusted)
             is_plain = is_plain and not self.is_unknown(route, case.settings)
             # Traefik ignores an address list of nginx, but pic cannot be sure of that.

@@ -306,7 +306,9 @@ def _unprotected(case, sight, held, *, is_deep):
     is_kept = is_torn or any(it.is_flawed for it in asks)
     if record.excuse(Excuse.KEPT, applies=is_kept):
         return
-    if record.excuse(Excuse.WIDER_HELD, applies="weakened" in held):
+    # A host that would open to strangers counts as new, and may wait for its routes.
+    opens = "shared" in held and any(admitted(it.door) & STRANGERS for it in asks)
+    if record.excuse(Excuse.WIDER_HELD, applies="weakened" in held or opens):
         yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
     else:
         bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in asked_doors(asks)]

@@ -53,7 +53,9 @@ def add(
         # If the owner still claims the host, planning has already applied the protection of its
         # sources, or has reported why it cannot.
         is_planned_by_owner = host.id in planned and not host.is_moved_by(planned[host.id])
-        sources = [] if is_planned_by_owner else protectors.sources(host)
+        # The planned login may be a lock of another namespace, which is held.
+        is_protected = is_planned_by_owner and not host.foreign_secrets()
+        sources = [] if is_protected else protectors.sources(host)
         for source in (*protectors.gateways(host), *sources):
             requested = _requested_protection(
                 source, host, request, may_use_admin_login=not is_planned_by_owner

@@ -1,6 +1,6 @@
 """Lets a renamed host inherit the register's entry of its old name.
 
-Pangolin gets a new resource for a new name, without the protection from the dashboard. With the old
+Pangolin gets a new resource for a new name, without the protection of the old one. With the old
 entry as its history, the new name is judged like a host that returns, in this run and in later
 ones.
 """
@@ -36,8 +36,8 @@ def with_inherited_entries(
         lives, protected = inventory.ours_for(old.host), old
         if lives and lives[0].is_observed:
             protected = with_protection_by_others(old, effective_access.approved(old, lives))
-        # A new name may have what its source asks for, so annotations alone are not inherited.
-        if protected.policy == old.declared and not (old.proxy and old.proxy.logins):
+        # A hold makes a login from the dashboard pic's own, so every protection counts.
+        if not memory.remembers_protection(protected):
             continue
         for new in added:
             routes = desired.behind_proxy.get(new.host, ())

@@ -350,11 +350,12 @@ def report_unapproved(
     if request.settings.max_weakened is not None or request.protects_only:
         return
     for change in unapproved_widenings:
-        host, planned = change.subject.id, change.subject.planned
-        if not isinstance(planned, Resource) or host not in declared:
+        subject, host = change.subject, change.subject.id
+        if not isinstance(subject, HostSubject) or host not in declared:
             continue
-        if declared[host].namespace != planned.namespace:
-            continue  # its move is held, so it keeps its access
+        after = effective_access.after(declared[host], subject.current)
+        if not needing_approval(subject.approved, after):
+            continue  # another held change keeps its access
         message = (
             f"{host} lets more visitors in without an approval, because"
             f" {wording.setting('tenants')} is one and {wording.setting('maxWeakened')} is not"

@@ -79,6 +79,7 @@ def compared(
     before: ProxyEntry | None,
     policy: AccessPolicy,
     unlisted: Collection[str],
+    owners: Collection[str],
 ) -> ProxyLogins:
     """Return the logins of a virtual host, and the routes that have lost theirs.
 
@@ -87,6 +88,7 @@ def compared(
         before: What pic last saw at the host's proxy.
         policy: Whom Pangolin lets into the host.
         unlisted: The kinds of objects that pic has no permission to list.
+        owners: The namespaces that own the host.
     """
     # A change of the proxy is a matter for `bypasses`.
     if before is None or before.address != virtual_host.proxy.address:
@@ -107,7 +109,9 @@ def compared(
             logins[route] = _replacements(filters[route], before)
     open_routes = [it for it in routes if not logins[it]]
     open_marks = set().union(*(marks[it] for it in open_routes))
-    protected_paths = set().union(*(_path_marks(it) for it in routes if logins[it]))
+    # Only an owner's login counts beside an open route, or a guest could have the host blocked.
+    of_owners = (it for it in routes if logins[it] and it.about.namespace in owners)
+    protected_paths = set().union(*map(_path_marks, of_owners))
     lost = [it for it in open_routes if marks[it] & vacated]
     # A policy is named after its kind. If pic may not list that kind, the login may still be there.
     is_unread = any(it.partition(" ")[0] in unlisted for it in before.logins)

@@ -6,7 +6,7 @@ an address list, for an unknown filter on a new route of the host's owner, and f
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.model.notices import Notice, Reason, Ref, Verdict
@@ -147,7 +147,8 @@ class SharedHostGuard:
         entry = self._request.memory.last_entry(resource.host)
         policy = self._policy(self._hosts.planned.get(resource.host, resource))
         before = entry.proxy if entry else None
-        return lost_logins.compared(virtual_host, before, policy, self._opt_ins.unlisted)
+        unlisted, owners = self._opt_ins.unlisted, self._owners(resource)
+        return lost_logins.compared(virtual_host, before, policy, unlisted, owners)
 
     def _unapproved_as_new(
         self, resource: Resource, virtual_host: VirtualHost, *, doubts_kinds: bool
@@ -184,6 +185,11 @@ class SharedHostGuard:
             return set()
         return set(entry.shared if memory.remembers_approvals(entry) else ())
 
+    def _owners(self, resource: Resource) -> Collection[str]:
+        """Return the namespaces that own a host."""
+        entry = self._entry(resource)
+        return resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
+
     def _policy(self, resource: Resource) -> AccessPolicy:
         """Return whom Pangolin will let into a host once the resource is deployed."""
         return effective_access.after(resource, self._hosts.current(resource))
@@ -212,8 +218,7 @@ class SharedHostGuard:
         entry, policy = self._entry(resource), self._policy(resource)
         # This is what pic saw at the proxy in the last run, including the sources of that time.
         before = entry.proxy if entry else None
-        owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
-        sources = set(self._sources(resource))
+        owners, sources = self._owners(resource), set(self._sources(resource))
         # A former source has withdrawn its opt-in.
         on_their_own = set(before.sources if before else ())
         if is_new:
@@ -299,6 +304,10 @@ class SharedHostGuard:
         # A new route with an unapproved filter must still count as new in the next run.
         waiting = {it.route.about for it in unapproved.on_new_routes}
         public = {it.mark for it in virtual_host.served if it.about not in waiting}
+        # A filter that visitors pass without an approval is not new if its route is renamed.
+        for it in unapproved.unknown:
+            if it.route.about not in waiting:
+                public.update(ExposedItem.of_filter(it).approvals)
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
         if before and resource.held:
@@ -446,4 +455,5 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
     is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.source.filters
     if is_of_gateway and route_filter.filter.name in before.filters and before.public:
         return False
-    return mark_of(route.about) not in before.public
+    was_passed = ExposedItem.of_filter(route_filter).approvals <= set(before.public)
+    return not was_passed and mark_of(route.about) not in before.public

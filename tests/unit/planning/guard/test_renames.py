@@ -105,10 +105,11 @@ def test_a_login_of_the_ingress_on_both_sides_needs_no_approval(publisher, asked
     assert publisher.server.reach(NEW) == "login"
 
 
-def test_annotations_alone_are_not_inherited(publisher):
+@pytest.mark.parametrize(("asked", "held"), [({"sso": "true"}, []), ({}, [Verdict.WEAKENED])])
+def test_a_login_that_pic_has_declared_counts_too(publisher, asked, held):
     deploy(publisher, ingress("web", HOST, sso="true"))
 
-    assert deploy(publisher, ingress("web", NEW)).held == ()
+    assert [it.verdict for it in deploy(publisher, ingress("web", NEW, **asked)).held] == held
 
 
 def test_a_rename_is_no_way_to_the_name_of_a_server(publisher):

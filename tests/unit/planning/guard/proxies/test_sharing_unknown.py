@@ -117,6 +117,15 @@ def test_a_login_stays_while_it_is_all_that_hides_a_plugin(stack):
     assert (stack.up(acknowledge=digest), stack.route()) == (0, OPEN)
 
 
+def test_such_a_host_is_not_said_to_have_opened(stack):
+    stack.settings["tenants"] = "one"
+    stack.exposed(theirs=PLUGIN, sso="true")
+    stack.up()
+    stack.exposed(theirs=PLUGIN)
+
+    assert ([*stack.held()], "OpenedUnapproved" in stack.notices()) == (["shared"], False)
+
+
 def test_a_plain_key_that_pic_lacks_holds_only_a_strict_stack(stack):
     stack.exposed(theirs={"traefik.ingress.kubernetes.io/router.colour": "blue"})
 

@@ -73,6 +73,17 @@ def test_it_survives_a_second_route_that_is_away_for_a_while(stack):
     assert (stack.up(), stack.route(), warnings(stack)) == (0, OPEN, [])
 
 
+def test_a_filter_that_only_has_a_warning_blocks_nothing_if_its_route_is_renamed(stack):
+    stack.exposed()
+    stack.up()
+    stack.exposed(theirs=PLUGIN)
+    stack.up()
+    stack.site.delete("Ingress", "red", "web")
+    stack.exposed("red/web-main", theirs=PLUGIN)
+
+    assert (stack.up(), stack.route(), [*stack.notices()]) == (0, OPEN, ["UnknownFilter"])
+
+
 def test_a_new_path_needs_a_new_one(approved):
     approved.exposed(theirs=PLUGIN, spec=with_paths("/app", "/api", "/admin"))
 
