@@ -112,10 +112,7 @@ class Consents:
         found = []
         for route in routes:
             is_sibling = route.name.endswith(("/sibling", "/local", "/IngressRoute"))
-            # Traefik's prefix /admin also matches /admins, which nginx's does not.
-            is_wider = tenants.has_nginx and route.name.endswith("/IngressRoute")
-            within = opted_in & {"/"} if is_wider else opted_in
-            has_agreed = route.asks or (is_sibling and _lies_within(route, within))
+            has_agreed = route.asks or (is_sibling and _lies_within(route, opted_in))
             is_plain = route.filter in ("", "harmless", "login", "check", *tenants.trusted)
             is_plain = is_plain and not self.is_unknown(route, case.settings)
             # Traefik ignores an address list of nginx, but pic cannot be sure of that.

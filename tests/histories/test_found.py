@@ -522,7 +522,7 @@ FOUND = {
         RenameSource("red/beside-a"),
         Up(),
     ],
-    "a prefix of Traefik reaches beyond that of nginx": [
+    "an IngressRoute with the prefix that has opted in at nginx holds nothing": [
         Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
         UseNginx(),
         Neighbour("red", "a", "IngressRoute"),
@@ -546,6 +546,38 @@ FOUND = {
         Edit("a", "sso", value=True),
         Up(full=True),
         RenameHost("red/a", "b"),
+        Up(),
+    ],
+    "an operator's object of a Gateway and an Ingress is recognised without a register": [
+        UseOperator(),
+        Apply("red/a", route="gateway"),
+        Apply("red/b", annotations={"subdomain": "a"}),
+        Up(),
+        Apply("red/a", annotations={"block-access": "true"}, route="gateway"),
+        Lose("both"),
+        Up(),
+    ],
+    "a route closes its forgotten host although its Gateway has not arrived": [
+        Apply("red/a", route="hosted"),
+        Up(),
+        Rebuild(),
+        Gateway("for-red", None),
+        Apply("red/a", annotations={"password-secret-ref": "door"}, route="hosted"),
+        Up(),
+    ],
+    "an Ingress without a class holds nothing with the prefix that has opted in": [
+        Set({"tenants": "one"}),
+        UseNginx(),
+        Local("red", "a", "plain"),
+        Apply("red/a2", through=True),
+        Up(),
+    ],
+    "a forgotten port without a target is adopted": [
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Rebuild(),
+        ReplaceSite(),
+        Ports("red", {"tcp-ports": "15432:5432"}),
         Up(),
     ],
     "a route that was always switched off does not lift the limit on removals": [

@@ -126,7 +126,9 @@ class Ownership:
 
     def could_have_made(self, live: LiveResource) -> bool:
         """Say whether an object has the stack id, owner uid and name that pic would give it."""
-        owner = live.owners[0] if live.owners else None
+        # A Gateway is in the labels and in the name, but never among the ownerReferences.
+        is_of_gateway = live.labels.get(names.KIND_LABEL) == names.GATEWAY
+        owner = live.owners[0] if live.owners and not is_of_gateway else None
         name_label = live.labels.get(names.NAME_LABEL, "")
         # With pic:ownerReferences false, only the labels name the owner.
         uid_label = live.labels.get(names.UID_LABEL, "")

@@ -64,6 +64,9 @@ class Owners:
             if _may_adopt(claim, backends):
                 return _entry(row.host, claim.ingress.owner)
         namespace = min((it.namespace for it in backends), default="")
+        # As with a host, any source may adopt a port that leads nowhere.
+        if row.port and not backends and row.host in self.claimants:
+            namespace = self.claimants[row.host][0].namespace
         # The hosts of a Gateway are in its namespace, so a route would get this one there.
         if any(it.ingress.home == namespace for it in claims):
             namespace = ""

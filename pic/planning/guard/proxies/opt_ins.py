@@ -12,6 +12,7 @@ from pic.model import reach
 from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Ref
 from pic.model.policy import AccessPolicy, declared
+from pic.model.proxies import MatchKind
 from pic.model.reach import PathRoute
 from pic.model.widening import widenings
 from pic.planning.guard.proxies.unapproved import ExposedItem
@@ -170,12 +171,14 @@ def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[s
         for route in served.routes:
             if served.about in sources and not route.is_default:
                 opted_in += [PathRoute(replace(it, conditional=False)) for it in route.rule.paths]
+    # Whoever writes the same prefix means the same paths, although proxies differ on `/apiary`.
+    prefixes = {it.match.path for it in opted_in if it.match.kind is MatchKind.ELEMENTS}
     beyond = set()
     for served in virtual_host.served:
         source = served.routes[0].source
         if source and selection.ignored(source) is Reason.SOLVER_IGNORED:
             continue
-        own = [PathRoute(it) for route in served.routes for it in route.rule.paths]
-        if reach.gained(opted_in, own):
+        matches = (it for route in served.routes for it in route.rule.paths)
+        if reach.gained(opted_in, [PathRoute(it) for it in matches if it.path not in prefixes]):
             beyond.add(served.mark)
     return beyond

@@ -50,7 +50,7 @@ class GatewayBackends:
     ) -> tuple[ServiceBackend, ...]:
         """Return the Service that the settings name for a Gateway, or else those that pic finds."""
         if gateway_settings and gateway_settings.service:
-            return (_named_service(gateway_settings, gateway),)
+            return (named_service(gateway_settings, gateway.source.namespace),)
         found = self._services.of(gateway)
         return tuple(ServiceBackend(it.name, None, it.namespace) for it in found)
 
@@ -132,7 +132,7 @@ class GatewayBackends:
         `misses_route` set if the port leads to none of them. It stays unset if pic can match no
         port of this Service to a listener, since pic then cannot tell.
         """
-        backend = _named_service(listener.entry, listener.gateway)
+        backend = named_service(listener.entry, listener.gateway.source.namespace)
         ports = self._ports.get((backend.namespace, backend.service), ())
         named = (it for it in ports if backend.port in (it.port, it.name) and it.protocol == "TCP")
         port = next(named, _unread_port(backend))
@@ -151,12 +151,12 @@ class GatewayBackends:
         return reached is not None and any(it.port == reached.port for it in attached)
 
 
-def _named_service(gateway_settings: GatewayEntry, gateway: Gateway) -> ServiceBackend:
+def named_service(gateway_settings: GatewayEntry, gateway_namespace: str) -> ServiceBackend:
     """Parse a Gateway's `service` in `pic:gateways`, which reads `[namespace/]name:port`."""
     name_with_namespace, _, port = gateway_settings.service.partition(":")
     namespace, _, name = name_with_namespace.rpartition("/")
     return ServiceBackend(
-        name, int(port) if port.isdigit() else port, namespace or gateway.source.namespace
+        name, int(port) if port.isdigit() else port, namespace or gateway_namespace
     )
 
 

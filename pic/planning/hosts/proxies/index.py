@@ -1,5 +1,6 @@
 """Finds the proxy, if any, that is the backend of a host."""
 
+from collections.abc import Iterator
 from functools import cache
 
 from pic.core import wording
@@ -10,7 +11,7 @@ from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.gateway.attachment import entry_for
-from pic.planning.hosts.gateway.proxied import GatewayBackends
+from pic.planning.hosts.gateway.proxied import GatewayBackends, named_service
 from pic.planning.hosts.proxies.software import Classes, Software
 from pic.settings.fields import GatewayEntry, GatewayTarget
 from pic.settings.parse import Settings
@@ -111,7 +112,9 @@ class ProxyIndex:
         if host_gateway and host_gateway not in gateways:
             gateways.append(host_gateway)
         if not classes and not gateways:
-            return None
+            gateways = list(self._absent_gateways(service))
+            if not gateways:
+                return None
         settings_by_gateway = {
             name: found for name in gateways if (found := self._gateway_settings(name))
         }
@@ -131,6 +134,14 @@ class ProxyIndex:
             tuple(trusted),
             *self._port_names(service, port),
         )
+
+    def _absent_gateways(self, service: tuple[str, str]) -> Iterator[Ref]:
+        """Yield the Gateways for which only the settings name a Service, as in a new cluster."""
+        for it in self._settings.gateways:
+            namespace, _, name = it.gateway.partition("/")
+            named = named_service(it, namespace)
+            if it.service and (named.namespace, named.service) == service:
+                yield Ref(names.GATEWAY, namespace, name)
 
     def _software(self, gateway: Gateway | None) -> Software:
         """Return the program that serves a Gateway; an unknown one without a class for None."""
