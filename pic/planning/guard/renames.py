@@ -36,6 +36,8 @@ def with_inherited_entries(
         lives, protected = inventory.ours_for(old.host), old
         if lives and lives[0].is_observed:
             protected = with_protection_by_others(old, effective_access.approved(old, lives))
+        elif lives and not (old.proxy and old.proxy.logins):
+            continue  # pic sees no dashboard behind an operator's object.
         # A hold makes a login from the dashboard pic's own, so every protection counts.
         if not memory.remembers_protection(protected):
             continue
