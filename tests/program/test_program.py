@@ -197,10 +197,11 @@ def test_a_live_object_of_the_stack_is_imported(api: Api, run: RunProgram) -> No
 
     registered = run()
 
-    assert [(item["name"], item.get("importId")) for item in registered.resources] == [
-        ("cluster", None),
+    # Pulumi registers the hosts at the same time, so their order varies.
+    assert sorted((item["name"], item.get("importId")) for item in registered.resources) == [
         (A, "prod/its-live-name"),
         (B, None),
+        ("cluster", None),
     ]
     assert registered.resources[1]["object"]["metadata"]["name"] == "its-live-name"
 

@@ -80,7 +80,14 @@ def register_values(objects: list[dict[str, Any]]) -> set[tuple[Any, Any]]:
     """
     data = {key: json.loads(it) for body in objects for key, it in body["data"].items()}
     found = values({key: it for key, it in data.items() if key.endswith(".example")})
-    return {(path, bool(it) if path[1:] == ("shared",) else it) for path, it in found}
+    result: set[tuple[Any, Any]] = set()
+    for path, it in found:
+        if path[1:] == ("proxy", "public"):
+            # A run may add marks to this list.
+            result.update((path, mark) for mark in it.split())
+        else:
+            result.add((path, bool(it) if path[1:] == ("shared",) else it))
+    return result
 
 
 @dataclass
