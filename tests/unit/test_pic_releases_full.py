@@ -141,9 +141,16 @@ def test_a_run_changes_no_host_and_its_register_keeps_the_digests(
     if world.folder in SINCE_0_3:
         assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
     world.serve("ConfigMap", register)
-    assert (effect(new := pic("diff")), waiting(new)) == ({}, waiting(old))
+    new = pic("diff")
+    assert (effect(new), waiting(new)) == ({}, waiting(old))
     digests = ",".join(it["digest"] for it in old["held"])
     assert pic("diff", "--config", f"acknowledge={digests}")["held"] == []
+    # The approvals at a proxy have a new form, and must still cover their routes.
+    unapproved = [
+        {it["host"] for it in report["notices"] if it["reason"] == "SharedUnapproved"}
+        for report in (old, new)
+    ]
+    assert unapproved[1] == unapproved[0]
 
 
 @pytest.mark.parametrize("world", SINCE_0_3, ids=name_of, indirect=True)
