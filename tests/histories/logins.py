@@ -75,6 +75,9 @@ class Logins:
         """Say whether pic has a reason to call a login of a host lost, or one of a namespace."""
         had = {it.path for it in self._possible[case.host] if namespace in ("", it.namespace)}
         routes = [it for it in self._anywhere(case.host) if namespace in ("", it.namespace)]
+        # The login of `/` was also in front of every path that had no route of its own.
+        if "/" in had and not any(it.has_login for it in routes):
+            return bool(routes)
         return any(it.path in had and not it.has_login for it in routes)
 
     def may_block(self, case):

@@ -605,6 +605,23 @@ FOUND = {
         Apply("red/a"),
         Up(),
     ],
+    "a route that cannot own a host gives it no password in a rebuilt cluster": [
+        Share("blue", {}),
+        Up(),
+        Set({"hostPolicy": {"red": ("a.example.com",)}}),
+        Rebuild(),
+        Share("red", PASSWORD),
+        Up(),
+    ],
+    "a login is lost at a path that only a deleted route has covered": [
+        Set({"foreignProtection": "hold"}),
+        Filter("red/a", "login"),
+        Apply("red/a", route="gateway"),
+        Up(),
+        Delete("red/a"),
+        Apply("red/a2", route="gateway"),
+        Up(),
+    ],
 }
 
 

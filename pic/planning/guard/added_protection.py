@@ -3,7 +3,7 @@
 The sources of such a host may no longer count, for example because `pic:hostPolicy` has dropped the
 host. They can still protect it, and so can the Gateways that it was published through. No source of
 another namespace can. Behind a proxy, pic may not know the owner in a rebuilt cluster. Then a
-source that names the same proxy can protect the host, since it could also adopt it.
+source that names the same proxy can close the host, but gives it no way in of its own.
 """
 
 from collections import defaultdict
@@ -102,8 +102,10 @@ def _requested_protection(
     """
     options, secrets = selection.options_of(source, request.settings), request.snapshot.secrets
     requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
-    # Only the Integration API can set a whitelist or a lock.
-    if request.snapshot.schema.access:
+    # Only the Integration API can set a whitelist or a lock. Either would let the people of the
+    # source in, so it must be known to belong to the host.
+    is_own = source.kind == names.GATEWAY or source.namespace in host.owners
+    if request.snapshot.schema.access and is_own:
         if options.access.emails:
             requested = requested.setting(Part.EMAILS, options.access.emails)
         for lock, secret_name in options.access.locks.items():
