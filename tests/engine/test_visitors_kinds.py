@@ -133,7 +133,13 @@ def test_requests_succeed_again_when_one_of_two_sites_ends(site, end, name):
     pid, start = Path(variable("NEWT_PID")), shlex.split(variable("NEWT_START"))
     variable(name)
     proxy = replace(Proxy.of(name=f"PANGOLIN_TEST_{name}"), patience=5)
-    sites = [it["niceId"] for it in site.real.rows("sites") if it["online"]][:2]
+
+    def online() -> list[str]:
+        return [it["niceId"] for it in site.real.rows("sites") if it["online"]]
+
+    # A newt that has just started counts as online only after its first ping.
+    until(lambda: len(online()) > 1, "two sites are online", 90, longest_pause=1)
+    sites = online()[:2]
     site.ingress("two", {"tunnel-name": ", ".join(sites)})
     site.up()
     targets = f"/resource/{site.id_of('two')}/targets"
