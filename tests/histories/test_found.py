@@ -622,6 +622,36 @@ FOUND = {
         Apply("red/a2", route="gateway"),
         Up(),
     ],
+    "a login from the dashboard outlasts the approval that ends a block": [
+        Set({"hostPolicy": {"red": ("*.example.com",)}}),
+        Apply("red/a", through=True),
+        Up(),
+        Filter("red/a2", "plugin"),
+        Apply("red/a2", through=True),
+        Up(),
+        Edit("a", "sso", value=True),
+        Up(acknowledge="a"),
+    ],
+    "a host that only the state remembers can be switched off": [
+        Set({"tenants": "one"}),
+        Apply("red/a", annotations=BLOCK, through=True),
+        Up(),
+        HideRegister(),
+        Rebuild(),
+        Apply("red/a", annotations=BLOCK, through=True),
+        Apply("red/c"),
+        Up(),
+        Set({"maxRemovals": 0}),
+        Apply("red/a", annotations={"enabled": "false"}),
+        Up(),
+    ],
+    "a private host that has lost its site can be blocked": [
+        Apply("red/a", annotations={"visibility": "private"}),
+        Up(),
+        ReplaceSite(),
+        Apply("red/a2", annotations=BLOCK),
+        Settle(),
+    ],
 }
 
 

@@ -278,8 +278,9 @@ def _hold_widenings(
         policy = policy.setting(Part.EMAILS, allowed.emails)
     if live is None or not effective_access.keeps(declared, live):
         return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
-    # Should someone lift the block, visitors still meet a login.
-    http = replace(spec.http, block_access=True, sso=spec.http.sso or not in_force.has_login)
+    # Should someone lift the block, visitors of a host that had a login still meet one.
+    needs_login = allowed.has_login and not in_force.has_login
+    http = replace(spec.http, block_access=True, sso=spec.http.sso or needs_login)
     blocked = replace(declared, spec=replace(spec, http=http))
     return Hold(blocked, Withheld(blocked, replace(policy, private=in_force.private)))
 

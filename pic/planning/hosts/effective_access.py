@@ -79,14 +79,16 @@ def approved(
         return _with_possible_rules(entry.policy)
     in_force, set_by_pic = found(objects[0]), _with_possible_rules(entry.declared)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot
-    # write (`withheld`). Those are temporary, so they do not count.
-    live_specs = [] if entry.withheld else [live.spec.policy for live in objects]
+    # write (`withheld`). Those are temporary, so they do not count. But pic sets such a login only
+    # in place of another one.
+    live_specs = [live.spec.policy for live in objects]
+    is_stand_in = entry.withheld and entry.policy.has_login
     widest = replace(
         set_by_pic.filled_from(in_force),
         enabled=in_force.enabled,
         private=set_by_pic.private or in_force.private,
-        sso=set_by_pic.sso or any(it.sso for it in live_specs),
-        blocked=set_by_pic.blocked or any(it.blocked for it in live_specs),
+        sso=set_by_pic.sso or (not is_stand_in and any(it.sso for it in live_specs)),
+        blocked=set_by_pic.blocked or (not entry.withheld and any(it.blocked for it in live_specs)),
     )
     # The roles, users and addresses that have access now count as approved.
     for part in set_by_pic.managed.intersection((*MEMBERS, Part.EMAILS)):

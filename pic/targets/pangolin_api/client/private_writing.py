@@ -35,7 +35,8 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
         UnfinishedError: The host has a resource of ours, which is not yet as wanted.
         PangolinError: The host is not published.
     """
-    body = _body(wanted)
+    # Unlike an update, a new resource cannot do without a backend.
+    body = {**_body(wanted), **_backend(wanted)}
     # Pangolin accepts a host and a niceId twice.
     rows = [row for row in private.resources(reader) if row.host == wanted.host]
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
@@ -176,6 +177,18 @@ def _switch(wanted: Wanted) -> Raw:
 
 
 def _body(wanted: Wanted) -> Raw:
+    body = {
+        **_switch(wanted),
+        "niceId": wanted.nice_id,
+        "roleIds": None if wanted.roles is None else sorted(wanted.roles),
+        "userIds": None if wanted.users is None else sorted(wanted.users),
+        # A held host whose site was deleted has no backend, and may still be closed.
+        **(_backend(wanted) if wanted.targets else {}),
+    }
+    return {name: value for name, value in body.items() if value is not None}
+
+
+def _backend(wanted: Wanted) -> Raw:
     backends = {(it.ip, it.port, it.method) for it in wanted.targets}
     if len(backends) != 1 or any(it.path for it in wanted.targets):
         raise PangolinError(
@@ -183,9 +196,7 @@ def _body(wanted: Wanted) -> Raw:
             kind=FailureClass.INVALID,
         )
     ip, port, scheme = backends.pop()
-    body = {
-        **_switch(wanted),
-        "niceId": wanted.nice_id,
+    return {
         # In this mode Pangolin itself limits the ports to 80 and 443.
         "mode": private.MODE,
         "domainId": wanted.domain_id,
@@ -194,10 +205,7 @@ def _body(wanted: Wanted) -> Raw:
         "destination": ip,
         "destinationPort": port,
         "scheme": scheme,
-        "roleIds": None if wanted.roles is None else sorted(wanted.roles),
-        "userIds": None if wanted.users is None else sorted(wanted.users),
     }
-    return {name: value for name, value in body.items() if value is not None}
 
 
 def _gaps(live: Live, wanted: Wanted) -> Iterator[str]:
