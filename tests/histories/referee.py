@@ -154,7 +154,9 @@ class Referee:
             # Unlike a backend, the address of a DNS record does not tell pic whose it is.
             is_unowned = host in RECORDS and record.lost == "both"
             record.may_move |= self._excuse(Excuse.MEMORY_LOST, applies=is_unowned)
-            if host == taken and case.asks and record.owner == HAND:
+            # Without an enabled target, a resource made by hand looks gone, and loses its owner.
+            is_bare = any(it.key in self._made and not it.targets for it in self.sights[host].lives)
+            if host == taken and case.asks and (record.owner == HAND or is_bare):
                 self._made -= {it.key for it in self.sights[host].lives if not it.door.private}
                 record.may_move = True
             if self.is_gone(host) and record.stack in strangers:

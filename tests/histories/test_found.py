@@ -652,6 +652,12 @@ FOUND = {
         Apply("red/a2", annotations=BLOCK),
         Settle(),
     ],
+    "a resource whose only target is disabled can be taken over a month later": [
+        Create("a", targets=("/admin web.red.svc.cluster.local:80 disabled",)),
+        Apply("red/a"),
+        Pause(744),
+        Up(acknowledge="a", take_over="a"),
+    ],
 }
 
 
