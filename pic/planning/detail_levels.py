@@ -148,8 +148,10 @@ class _PlannedHosts:
         entry = self._memory.register.hosts.get(planned.host)
         if entry is None or entry.spec_hash != spec_hash(planned.spec) or live.key != planned.key:
             return False
-        if planned.held:
-            return False  # a held host is declared in its live form, so pic must know all of it
+        # A held host is declared in its live form, so pic must know all of it. When the hold ends,
+        # the engine updates the host, and would undo an edit that pic has not read.
+        if planned.held or entry.held:
+            return False
         if planned.host in self._held_widenings or planned.host in self._hosts_in_conflict:
             return False
         policy = live.policy

@@ -658,6 +658,23 @@ FOUND = {
         Pause(744),
         Up(acknowledge="a", take_over="a"),
     ],
+    "a block from the dashboard outlasts the arrival of an awaited source": [
+        Apply("red/a"),
+        Up(),
+        Rebuild(),
+        Up(),
+        Apply("red/a"),
+        Edit("a", "blocked", value=True),
+        Up(),
+    ],
+    "the backend of an Ingress is not taken for the Gateway beside it": [
+        Filter("red/a", "login"),
+        Apply("red/a", route="gateway"),
+        Apply("red/a2"),
+        Up(),
+        Delete("red/a"),
+        Settle(),
+    ],
 }
 
 

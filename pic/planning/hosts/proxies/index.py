@@ -90,7 +90,8 @@ class ProxyIndex:
             return None
         owners = resource.owners or Owner.of_labels(resource.namespace, resource.labels)
         gateway = next((it.about for it in owners if it.kind == names.GATEWAY), None)
-        for target in resource.spec.targets:
+        # A proxy gets the whole host. A backend with a path beside it is that of an Ingress.
+        for target in sorted(resource.spec.targets, key=lambda it: it.path is not None):
             # `method` is Pangolin's word for the scheme of a backend.
             if proxy := self._proxy_at(target.ip, target.port, target.method or "", gateway):
                 return proxy
