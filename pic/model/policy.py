@@ -236,6 +236,13 @@ def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
     return is_exhaustive(rules) and all(it.action == DENY for it in rules)
 
 
+def lets_everyone_in(rules: tuple[AccessRule, ...]) -> bool:
+    """Say whether some rules let about every visitor skip the login."""
+    allowing = [it for it in reached(rules) if it.action == ALLOW]
+    ranges = (it.value for it in allowing if it.match == "cidr")
+    return any(it.concerns_everyone for it in allowing) or _is_vast(ranges)
+
+
 def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether every request matches one of the rules."""
     return DENY_EVERY_ADDRESS.issubset(rules) or any(rule.is_total for rule in rules)

@@ -21,7 +21,7 @@ from pic.settings.parse import Settings
 from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
-from pic.targets.base.interface import DetailRequest, ReadTimeouts
+from pic.targets.base.interface import DetailRequest, HostReader, ReadTimeouts
 
 
 @frozen
@@ -34,6 +34,7 @@ class DetailReader:
         recent: Details that were read a moment ago and are reused, by the id of their resource.
         deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
         future_secrets: The Secrets that may not exist yet, since a program or a branch makes them.
+        reader: Reads single resources, in place of a new connection.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)
@@ -42,6 +43,7 @@ class DetailReader:
     recent: Mapping[ResourceId, HostReading] = field(default_factory=dict, repr=False)
     deploys: bool = False
     future_secrets: frozenset[tuple[str, str]] = frozenset()
+    reader: HostReader | None = field(default=None, repr=False)
 
     def read(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
         """Return the snapshot with the details that a plan needs; unchanged if it has them."""
@@ -49,7 +51,7 @@ class DetailReader:
             return snapshot
         memory = plan_steps.memory_of(config, snapshot)
         request = DetailRequest(
-            memory, self.environment, self.timeouts, self.read_options, self.recent
+            memory, self.environment, self.timeouts, self.read_options, self.recent, self.reader
         )
         return targets.read_details(snapshot, plan, config.settings, request)
 

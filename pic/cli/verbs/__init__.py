@@ -15,6 +15,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "preview": "show the changes as diff does, and let Pulumi confirm them",
     },
     "setting up": {
+        "import": "list all that Pangolin has, and propose how it can move to pic",
         "init": "create a project, and a stack for the current cluster",
         "site": "create a site in Pangolin, and print the manifest of its newt",
         "doctor": "check the tools, the cluster, the targets and the state backend",

@@ -63,20 +63,24 @@ def gained(
     return found
 
 
-def _gained(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
-    """Return the gained routes, apart from those that only the meaning of a Prefix causes.
+def as_meant(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+    """Return the old routes, with the meaning of an Ingress's Prefix where `after` has the path.
 
     Pangolin's prefix `/api` also matches `/apiary`, which the Prefix of an Ingress leaves to `/`.
     Whoever writes the same paths means the same routes, so that is no reason for a hold.
     """
     elements = {it.match.path.rstrip("/") for it in after if it.match.kind is MatchKind.ELEMENTS}
-    as_meant = []
+    meant = []
     for route in before:
         match = route.match
         if match.kind is MatchKind.PREFIX and match.path in elements:
             match = replace(match, kind=MatchKind.ELEMENTS)
-        as_meant.append(replace(route, match=match))
-    return reach.gained(as_meant, after)
+        meant.append(replace(route, match=match))
+    return meant
+
+
+def _gained(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+    return reach.gained(as_meant(before, after), after)
 
 
 def of_targets(

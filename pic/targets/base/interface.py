@@ -64,6 +64,7 @@ class DetailRequest:
         environment: Holds the credentials of the target.
         timeouts: How long to wait. None waits as long as a deployment may.
         recent: Readings that need not be repeated, by the id of their resource.
+        reader: Reads single resources, in place of a new connection.
     """
 
     memory: Memory
@@ -71,6 +72,7 @@ class DetailRequest:
     timeouts: ReadTimeouts | None = None
     read_options: ReadOptions = field(default_factory=ReadOptions)
     recent: Mapping[ResourceId, HostReading] = field(default_factory=dict)
+    reader: "HostReader | None" = None
 
 
 class HostReader(Protocol):

@@ -11,6 +11,7 @@ from pic.model.access import Access
 from pic.model.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Detail, DetailLevel, HostReading, Members, Published, Question
 from pic.model.resource_id import ResourceId
+from pic.targets.base.interface import HostReader
 from pic.targets.pangolin_api import access, forwarding, reading
 from pic.targets.pangolin_api.client import model, policies, private, readback, targets
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT
@@ -98,7 +99,7 @@ def answered(
     published: Published,
     questions: Sequence[Question],
     recent: Mapping[ResourceId, HostReading],
-    reader: ApiHostReader,
+    reader: HostReader,
     now: str,
 ) -> Published:
     """Return the same with the answers, and without the resources that have gone meanwhile.

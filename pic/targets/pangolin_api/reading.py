@@ -136,7 +136,7 @@ def listed(
 
 def _published(reader: Reader, settings: Settings, rows: Sequence[PublicResource]) -> Published:
     sites, domains = reader.sites(), reader.domains()
-    _refuse_nothing(settings, rows or sites or domains)
+    refuse_nothing(settings, rows or sites or domains)
     return Published(
         settings.pangolin_url,
         settings.pangolin_org,
@@ -147,7 +147,8 @@ def _published(reader: Reader, settings: Settings, rows: Sequence[PublicResource
     )
 
 
-def _refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
+def refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
+    """Raise a `PangolinError` if all the lists of an organisation together have no `rows`."""
     if rows:
         return
     # With a root key, Pangolin answers so for an organisation that does not exist.

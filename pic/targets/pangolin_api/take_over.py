@@ -157,6 +157,12 @@ def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
         yield "its login (sso)"
     if has.blocked and asked.blocked:
         yield "its block" if live.spec.enabled else "a block in place of being disabled"
+    yield from unmanaged(resource, live)
+
+
+def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
+    """Yield the protection that a resource keeps, although no annotation sets it."""
+    has, asked = live.policy, resource.spec.policy
     yield from (f"its {LOCKS[it]}" for it in has.locks if it not in asked.managed)
     if has.certificate:
         yield "its requirement of a client certificate"

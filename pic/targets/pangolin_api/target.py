@@ -112,7 +112,7 @@ class PangolinApi(Target):
             if lists != needs.NOTHING:
                 more = reading.with_needs(reader, published, lists)
             else:
-                hosts = host_reading.ApiHostReader(reader, published.members)
+                hosts = request.reader or host_reading.ApiHostReader(reader, published.members)
                 more = host_reading.answered(
                     published, questions, request.recent, hosts, snapshot.now
                 )

@@ -70,6 +70,7 @@ class Reader:
     Attributes:
         org_lists: The lists of the organisation that its `ResourceReader`s share.
         refusals: What they have learnt not to ask for.
+        kept: If given, it keeps their answers for later looks at the same resource, by its id.
     """
 
     connection: Connection
@@ -77,11 +78,13 @@ class Reader:
     org: str
     org_lists: Memo = field(default_factory=Memo, compare=False, repr=False)
     refusals: Refusals = field(default_factory=Refusals, compare=False, repr=False)
+    kept: dict[int, Memo] | None = field(default=None, compare=False, repr=False)
 
     def for_host(self, row: PublicResource) -> "ResourceReader":
         """Return a reader for one look at a resource of the list."""
+        own = Memo() if self.kept is None else self.kept.setdefault(row.id, Memo())
         shared = self.org_lists, self.refusals
-        return ResourceReader(self.connection, self.dialect, self.org, *shared, row=row)
+        return ResourceReader(self.connection, self.dialect, self.org, *shared, row=row, own=own)
 
     def request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
         """Send a request and return its data.
@@ -367,10 +370,11 @@ class ResourceReader(Reader):
 
     Attributes:
         row: The resource in the list.
+        own: The answers about that resource.
     """
 
     row: PublicResource = field(kw_only=True)
-    _own: Memo = field(default_factory=Memo, compare=False, repr=False)
+    own: Memo = field(kw_only=True, compare=False, repr=False)
 
     def at(self, host: str) -> tuple[PublicResource, ...]:
         """Return the row if it has this host, without a search."""
@@ -386,7 +390,7 @@ class ResourceReader(Reader):
         return single()
 
     def _result(self, path: str, read: Callable[[], Row], /) -> Row:
-        memo = self.org_lists if path.startswith(self.org_path) else self._own
+        memo = self.org_lists if path.startswith(self.org_path) else self.own
         return memo.once(path, read)
 
     def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:

@@ -1,0 +1,87 @@
+"""Implements `pic import`: lists all that Pangolin has, and prints how it can move to pic."""
+
+# ruff: noqa: N999 - the module of a verb has its name
+
+import argparse
+import sys
+from collections.abc import Mapping
+from functools import partial
+from pathlib import Path
+
+from pic.cli import common, screen
+from pic.cli.setup import controllers
+from pic.cluster.listing import Transport
+from pic.core import wording
+from pic.core.errors import SettingsError
+from pic.report import import_report
+from pic.run import importing, stack_config
+from pic.run.importing import ImportRequest
+from pic.settings.fields import ControllerEntry
+from pic.settings.parse import Settings
+from pic.settings.stack_file import stacks
+
+# The flags that are short for a setting, as in `pic init`.
+_FLAGS = {
+    "--pangolin-url": ("pangolinUrl", "URL", "the URL of the Integration API (or PANGOLIN_URL)"),
+    "--pangolin-org": ("pangolinOrg", "ID", "the id of the organisation (or PANGOLIN_ORG)"),
+    "--site": ("defaultTunnel", "NAME", "the site that reaches this cluster (default: a guess)"),
+}
+
+
+def add(verbs: common.Verbs) -> None:
+    """Add the verb."""
+    pic = wording.current().program
+    verb = common.add(
+        verbs,
+        "import",
+        "List every resource of your organisation in Pangolin: who gets in, and where it leads in"
+        " the cluster. Logins that visitors skip and forgotten hosts come first. For each resource"
+        " that can move to pic, print the manifests and settings, once a plan has shown that access"
+        " and paths stay the same.\n\n"
+        "This changes nothing, and needs no project. pic reads the key from PANGOLIN_API_KEY. In a"
+        " project, pic uses the settings of the stack. Without a cluster, it proposes nothing.",
+        f"  {pic} import --pangolin-url https://api.example.com --pangolin-org home\n"
+        f"  {pic} import --output yaml > {import_report.FILE}",
+    )
+    for flag, (key, metavar, summary) in _FLAGS.items():
+        as_pair = f"{key}={{}}".format
+        verb.add_argument(
+            flag, action="append", dest="config", type=as_pair, metavar=metavar, help=summary
+        )
+    verb.add_argument(
+        "--output",
+        choices=("text", "json", "yaml"),
+        default="text",
+        help="output format; yaml prints manifests for kubectl apply (default: text)",
+    )
+    verb.set_defaults(run=run)
+
+
+def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    """Print the resources and the proposals."""
+    root, stack = Path.cwd(), options.stack or ""
+    if not stack and stacks(root):
+        stack = stack_config.only_stack(root, environment)
+    stored = stack_config.unparsed_settings(root, stack, ()) or {"targets": "pangolin-api"}
+    request = ImportRequest(stack, stored, stack_config.overrides(options.config), environment)
+    settings = request.settings({})
+    if not (settings.pangolin_url and settings.pangolin_org):
+        raise SettingsError(["name your Pangolin with --pangolin-url URL --pangolin-org ID"])
+    found = importing.run(request, _controllers, partial(common.say, options))
+
+    flags = ["--stack", options.stack] if options.stack else []
+    flags += [word for pair in options.config for word in ("--config", pair)]
+    steps = import_report.next_steps(found, flags, options.stack)
+    if options.output == "json":
+        print(import_report.render_json(found))
+    elif options.output == "yaml":
+        print(import_report.render_yaml(found, steps))
+    else:
+        # The commands are copied, so they are not wrapped.
+        print(screen.wrapped(import_report.render_text(found), sys.stdout), "", *steps, sep="\n")
+    return 0
+
+
+def _controllers(transport: Transport, settings: Settings) -> list[ControllerEntry]:
+    entries = controllers.found(transport, settings)
+    return [ControllerEntry(it["class"], it["service"]) for it in entries]

@@ -1,0 +1,216 @@
+"""Defines what `pic import` has found, and words it as text, JSON and manifests. No I/O.
+
+Names come from Pangolin, where anyone with access to the dashboard has chosen them. Each form keeps
+them text: a line has no invisible character, and a command quotes its values.
+"""
+
+import json
+import shlex
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, field, replace
+from enum import StrEnum
+
+import yaml
+
+from pic.core import wording
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.core.text import visible
+from pic.model.serialise import Json
+
+FILE = "import.yaml"
+
+
+class Flaw(StrEnum):
+    """What is wrong with a resource, the worst first. The values are public: JSON has them."""
+
+    OPEN = "open"
+    FORGOTTEN = "forgotten"
+    SKIPPED = "login-skipped-by-some"
+
+
+class Outcome(StrEnum):
+    """Whether a resource can move to pic, in the order of the report. JSON has the values."""
+
+    STAYS = "stays"
+    DIFFERS = "differs"
+    EQUAL = "equal"
+    MANAGED = "managed"
+
+
+# The words beside a host, and those after a count in the first line.
+_WORDS = {
+    Flaw.OPEN: ("OPEN: every visitor skips its login", "open despite a login"),
+    Flaw.FORGOTTEN: ("FORGOTTEN: its Service is gone", "forgotten"),
+    Flaw.SKIPPED: ("some requests skip its login", "with a login that some requests skip"),
+    Outcome.EQUAL: ("can move, with equal access and reach", "can move unchanged"),
+    Outcome.DIFFERS: ("can move, with differences", "can move with differences"),
+    Outcome.STAYS: ("no proposal", "without a proposal"),
+    Outcome.MANAGED: ("managed by pic", "managed by pic"),
+}
+
+
+@frozen
+class Entry:
+    """One resource of Pangolin. In camel case, its fields are the keys of its JSON.
+
+    Attributes:
+        host: Empty if it has none, as a private range of addresses.
+        access: Who gets in, as `AccessMethods.as_json` says it.
+        leads_to: Its targets, and the routes of a proxy behind them.
+        reason: Why it has no proposal; empty if the cluster was not read.
+        annotations: The proposed ones, by the title of their object.
+        differences: What the move would change.
+        warnings: What a deployment would warn about.
+        in_dashboard: What it would keep, although no annotation says it.
+    """
+
+    host: str
+    name: str
+    id: int
+    nice_id: str
+    private: bool
+    access: Json
+    leads_to: Sequence[str]
+    flaws: Sequence[Flaw]
+    outcome: Outcome
+    reason: str = ""
+    annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    differences: Sequence[str] = ()
+    warnings: Sequence[str] = ()
+    in_dashboard: Sequence[str] = ()
+
+
+@frozen
+class Import:
+    """The result of an import.
+
+    Attributes:
+        unread: Why a list of Pangolin, or the cluster, was not read, by the words for it.
+        sites: The sites that pic takes to end in the cluster.
+        settings: The whole value of each setting that the stack needs, as `--config` takes it.
+        further_hosts: The new hosts that `pic up` would expose with or without the proposals.
+    """
+
+    resources: Sequence[Entry]
+    unread: Mapping[str, str] = field(default_factory=dict)
+    sites: Sequence[str] = ()
+    manifests: Sequence[Raw] = ()
+    settings: Mapping[str, object] = field(default_factory=dict)
+    further_hosts: Sequence[str] = ()
+
+
+def verdict(found: Import) -> str:
+    """Return the first line of the report."""
+    counts = Counter(word for it in found.resources for word in (*it.flaws, it.outcome))
+    parts = [f"{counts[word]} {counted}" for word, (_, counted) in _WORDS.items() if counts[word]]
+    parts += [f"{part} not read" for part in found.unread]
+    count = len(found.resources)
+    return f"{count} resource{'' if count == 1 else 's'}: {', '.join(parts)}".removesuffix(": ")
+
+
+def render_text(found: Import) -> str:
+    """Return the verdict and all resources, those with a flaw first."""
+    lines = [verdict(found), *(f"{part} not read: {why}" for part, why in found.unread.items())]
+    if "cluster" not in found.unread:
+        lines.append(
+            f"Sites that pic takes to end in this cluster: {', '.join(found.sites) or 'none'}."
+            " To name others, add --site NAME."
+        )
+    for entry in sorted(found.resources, key=_order):
+        lines += ["", *_block(entry)]
+    return "\n".join(map(visible, lines))
+
+
+def _order(entry: Entry) -> tuple[int, str]:
+    ranks = [*Flaw, *Outcome]
+    return min(map(ranks.index, (*entry.flaws, entry.outcome))), entry.host or entry.name
+
+
+def _block(entry: Entry) -> Iterator[str]:
+    said = "; ".join(_WORDS[it][0] for it in (*entry.flaws, entry.outcome))
+    yield f"{entry.host or entry.name}   {said}"
+    additions = [
+        f"{title}: {' '.join(f'{_short(key)}={it!r}' for key, it in annotations.items())}"
+        for title, annotations in entry.annotations.items()
+    ]
+    rows: dict[str, Sequence[object]] = {
+        "resource": [f"{entry.name} ({entry.nice_id})"],
+        "who gets in": [entry.access["sentence"]],
+        "leads to": entry.leads_to,
+        "why not": [entry.reason],
+        "annotate": additions,
+        "differs": entry.differences,
+        "warning": entry.warnings,
+        "not in code": [", ".join(entry.in_dashboard)],
+    }
+    for label, values in rows.items():
+        yield from (f"  {label:<12} {it}" for it in values if it)
+
+
+def _short(annotation: str) -> str:
+    return annotation.rpartition("/")[2]
+
+
+def next_steps(found: Import, flags: Sequence[str], stack: str) -> list[str]:
+    """Return the advice and the commands that end a report; nothing without a proposal.
+
+    `flags` are those that repeat the import, and `stack` is the one that the user has named.
+    """
+    if not found.manifests:
+        return []
+    named = f"--stack {stack}" if stack else ""
+    lines = [
+        "Before the move:",
+        "  - If a blueprint has one of these hosts, take the host out of it. Otherwise Pangolin",
+        "    creates a second resource for the host.",
+        "  - Where Flux, Argo CD or Helm manages an object, commit its annotations there. Once a",
+        "    host has moved, pic deletes it if its annotations are reverted.",
+    ]
+    if found.further_hosts:
+        lines.append(f"  - The cluster asks for new hosts too: {', '.join(found.further_hosts)}.")
+    settings = [f"    --config {shlex.quote(f'{key}={it}')}" for key, it in found.settings.items()]
+    lines += [
+        "",
+        "To move them, run:",
+        f"  {wording.command('import', shlex.join([*flags, '--output', 'yaml']))} > {FILE}",
+        f"  kubectl apply --server-side -f {FILE}",
+        *(f"{it} \\" for it in (f"  {wording.command('init', named)}", *settings[:-1])),
+        settings[-1],
+        f"  {wording.command('up')} {named}".rstrip(),
+    ]
+    return list(map(visible, lines))
+
+
+def render_json(found: Import) -> str:
+    """Return everything as JSON. It is in ASCII, so that it is safe in a terminal too."""
+    found = replace(found, resources=sorted(found.resources, key=_order))
+    document = asdict(found, dict_factory=lambda pairs: {_camel(key): it for key, it in pairs})
+    return json.dumps({"verdict": verdict(found), **document}, indent=2)
+
+
+def _camel(name: str) -> str:
+    first, _, second = name.partition("_")
+    return first + second.title()
+
+
+class _Dumper(yaml.SafeDumper):
+    """Writes rules as a block, and quotes what Kubernetes would take for a boolean or a number."""
+
+    def represent_str(self, data: str) -> yaml.ScalarNode:
+        style = None if len(data) > 1 and data[0].isalpha() else "'"
+        return self.represent_scalar(self.DEFAULT_SCALAR_TAG, data, "|" if "\n" in data else style)
+
+    def ignore_aliases(self, data: object) -> bool:
+        del data
+        return True
+
+
+_Dumper.add_representer(str, _Dumper.represent_str)
+
+
+def render_yaml(found: Import, steps: Sequence[str]) -> str:
+    """Return the manifests, with the verdict and the next steps as comments."""
+    manifests = yaml.dump_all(found.manifests, Dumper=_Dumper, sort_keys=False)
+    return "\n".join([f"# {verdict(found)}", manifests, *(f"# {it}".rstrip() for it in steps)])

@@ -1,0 +1,65 @@
+"""Says who gets into a resource, what is wrong with it, and whether pic may touch it. No I/O."""
+
+from pic.core import wording
+from pic.model.plan import Snapshot
+from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in
+from pic.model.published import PublicResource
+from pic.report.explain.access_summary import AccessMethods
+from pic.report.import_report import Entry, Flaw, Outcome
+from pic.settings.parse import Settings
+from pic.targets.pangolin_api import rules
+from pic.targets.pangolin_api.importing.destinations import Destination
+from pic.targets.pangolin_api.importing.organisation import Organisation
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError
+from pic.targets.pangolin_api.live import MARK
+
+
+def of(org: Organisation, row: PublicResource, destination: Destination) -> Entry:
+    """Return what is known of a resource before any proposal."""
+    live = org.live(row)
+    return Entry(
+        row.host,
+        row.name,
+        row.id.number,
+        row.nice_id,
+        row.private,
+        # Nothing is pic's, so marking what others have set would mark everything.
+        AccessMethods(live, live.policy).as_json(),
+        destination.lines,
+        _flaws(live.policy, destination),
+        Outcome.MANAGED if row.nice_id.startswith(MARK) else Outcome.STAYS,
+    )
+
+
+def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
+    flaws = []
+    is_served = policy.enabled and not policy.blocked
+    if is_served and policy.has_login and lets_everyone_in(policy.rules):
+        flaws.append(Flaw.OPEN)
+    elif policy.level is AccessLevel.LOGIN_OR_RULE:
+        flaws.append(Flaw.SKIPPED)
+    if destination.is_gone:
+        flaws.append(Flaw.FORGOTTEN)
+    return flaws
+
+
+def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings: Settings) -> None:
+    """Raise a `CannotMoveError` if a resource must get no proposal, wherever it leads."""
+    if row.private or not row.host:
+        raise CannotMoveError("pic takes over only public hosts and ports")
+    if Flaw.OPEN in entry.flaws:
+        raise CannotMoveError("first remove the rule that lets everyone in, or the login")
+    if Flaw.FORGOTTEN in entry.flaws:
+        raise CannotMoveError("delete it in the dashboard, or create its Service again")
+    if settings.capabilities.objects or not settings.capabilities.hosts:
+        raise CannotMoveError(f"{wording.setting('targets')} needs pangolin-api, and no operator")
+    live = org.live(row)
+    # pic never changes share links, so a proof does not rest on them.
+    unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]
+    unread += [org.unread.get("sites", ""), org.unread.get("base domains", ""), live.access.why]
+    if why := next(filter(None, unread), ""):
+        raise CannotMoveError(f"a part of it was not read: {why}")
+    if live.policy.shared:
+        raise CannotMoveError(f"{rules.shared_policy(live)}. Detach it in the dashboard")
+    if hindrance := rules.hindrance(row, Snapshot(published=org.published)):
+        raise CannotMoveError(hindrance)

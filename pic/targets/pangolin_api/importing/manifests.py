@@ -1,0 +1,96 @@
+"""Writes the annotations of proposals into the cluster's objects and into manifests. No I/O."""
+
+import json
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.core import lists
+from pic.core.json_values import Raw
+from pic.model.notices import Ref
+from pic.model.plan import KUBECTL
+from pic.settings.kinds import BY_NAME
+from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.loose import maps_at, part, word
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, Proposal
+
+_LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+# The filters and annotations that can have the value of a header.
+_HEADERS = re.compile(r"header|snippet", re.IGNORECASE)
+
+
+class Objects:
+    """The objects of a cluster."""
+
+    def __init__(self, raw: RawSnapshot) -> None:
+        self._bodies = {_about(kind, it): it for kind in raw.objects for it in raw.objects[kind]}
+
+    def manifests(self, edits: Iterable[Edit]) -> dict[Ref, Raw]:
+        """Return one manifest for each edited object, for `kubectl apply --server-side`."""
+        found: dict[Ref, Raw] = {}
+        for about, annotations, spec, _ in edits:
+            base = found.get(about) or self._base(about, spec)
+            before = {**_annotations(self._bodies.get(about)), **_annotations(base)}
+            merged = {**_annotations(base), **annotations}
+            # One annotation of a Service lists all its ports.
+            for key in (it for it in annotations if it.endswith("-ports")):
+                ports = lists.items(f"{word(before, key)}, {annotations[key]}")
+                merged[key] = ", ".join(dict.fromkeys(ports))
+            found[about] = _annotated(base, merged)
+        return found
+
+    def _base(self, about: Ref, spec: Raw | None) -> Raw:
+        """Return a manifest without the new annotations. `spec` is that of a new Ingress.
+
+        kubectl removes whatever it has applied earlier and a manifest lacks. So the manifest of an
+        object that kubectl has applied is whole. That of any other object has only its name.
+        """
+        kind, body = BY_NAME[about.kind], self._bodies.get(about, {})
+        version = body.get("apiVersion") or f"{kind.group}/{kind.version}".removeprefix("/")
+        metadata: dict[str, object] = {"name": about.name, "namespace": about.namespace}
+        base = {"apiVersion": version, "kind": about.kind, "metadata": metadata}
+        if spec:
+            return {**base, "spec": spec}
+        annotations = dict(_annotations(body))
+        managers = [it.get("manager") for it in maps_at(body, "metadata", "managedFields")]
+        if not annotations.pop(_LAST_APPLIED, "") and KUBECTL not in managers:
+            return base
+        if labels := part(body, "metadata", "labels"):
+            metadata["labels"] = labels
+        return _annotated({**base, "spec": body.get("spec")}, annotations)
+
+    def check_printable(self, proposal: Proposal) -> None:
+        """Raise a `CannotMoveError` if a manifest of a proposal may have the value of a header."""
+        for edit in (it for it in proposal.edits if not it.spec):
+            base = self._base(edit.about, None)
+            if _HEADERS.search(json.dumps([*_annotations(base), base.get("spec")])):
+                raise CannotMoveError(
+                    f"the manifest of {edit.about.title} would show its headers, which may be"
+                    f" secret. Add these annotations yourself: {json.dumps(edit.annotations)}"
+                )
+
+    def applied(self, raw: RawSnapshot, edits: Iterable[Edit]) -> RawSnapshot:
+        """Return a reading of the cluster as it would be once the manifests are applied."""
+        manifests = self.manifests(edits)
+        objects = {
+            kind: [it for it in bodies if _about(kind, it) not in manifests]
+            for kind, bodies in raw.objects.items()
+        }
+        for about, manifest in manifests.items():
+            old = self._bodies.get(about, manifest)
+            new = {**old, **manifest, "metadata": old["metadata"]}
+            annotations = {**_annotations(old), **_annotations(manifest)}
+            objects.setdefault(about.kind, []).append(_annotated(new, annotations))
+        return replace(raw, objects=objects)
+
+
+def _about(kind: str, body: Raw) -> Ref:
+    return Ref(kind, word(body, "metadata", "namespace"), word(body, "metadata", "name"))
+
+
+def _annotations(body: Raw | None) -> Raw:
+    return part(body, "metadata", "annotations")
+
+
+def _annotated(body: Raw, annotations: Raw) -> Raw:
+    return {**body, "metadata": {**part(body, "metadata"), "annotations": annotations}}

@@ -1,0 +1,74 @@
+"""Says which settings a stack needs for some proposals, and allows nothing beyond them. No I/O."""
+
+import json
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+
+from pic.model import names
+from pic.model.plan import Resource
+from pic.model.ports import Port
+from pic.settings.fields import ControllerEntry, GatewayEntry
+from pic.settings.parse import Settings, Tenants
+from pic.targets.pangolin_api.importing.proposals import Proposal
+
+
+def of(
+    proposals: Collection[Proposal], settings: Settings, exposed: Iterable[Resource]
+) -> dict[str, str]:
+    """Return the whole new value of each setting that must change, as `--config` takes it.
+
+    Args:
+        proposals: The proposals.
+        settings: What the stack has.
+        exposed: The hosts that it has already, which a first `pic:hostPolicy` must allow too.
+    """
+    values = _of_proxies(proposals, settings)
+    asked = [
+        (edit.about.namespace, it.host)
+        for it in proposals
+        for edit in it.edits
+        if edit.about.kind != names.GATEWAY
+    ]
+    hosts = [it for it in asked if not Port.named(it[1])]
+    has_controllers = "controllers" in values or settings.controllers
+    if settings.host_policy is not None:
+        values["hostPolicy"] = _extended(settings.host_policy, hosts)
+    elif has_controllers and settings.tenants is Tenants.MANY:
+        for resource in (it for it in exposed if not it.port):
+            hosts += [(it, resource.host) for it in resource.tenants or [resource.namespace]]
+        values["hostPolicy"] = _extended({}, hosts)
+    if ports := [it for it in asked if Port.named(it[1])]:
+        values["portPolicy"] = _extended(settings.port_policy, ports)
+    if any(it.is_external for it in proposals):
+        values["allowExternalName"] = True
+    values["takeOver"] = ",".join(sorted({*settings.take_over, *(it.host for it in proposals)}))
+    return {key: it if isinstance(it, str) else json.dumps(it) for key, it in values.items()}
+
+
+def _of_proxies(proposals: Collection[Proposal], settings: Settings) -> dict[str, object]:
+    values: dict[str, object] = {}
+    # A proxy has one entry. Hosts that reach it at a rarer port then fail their proof.
+    entries: dict[tuple[type, str], ControllerEntry | GatewayEntry] = {}
+    for entry, _ in Counter(it.entry for it in proposals if it.entry).most_common():
+        entries.setdefault((type(entry), entry[0]), entry)
+    if controllers := [it for it in entries.values() if isinstance(it, ControllerEntry)]:
+        values["controllers"] = list(map(_as_json, (*settings.controllers, *controllers)))
+    if gateways := [it for it in entries.values() if isinstance(it, GatewayEntry)]:
+        values["gateways"] = list(map(_as_json, (*settings.gateways, *gateways)))
+        values["sources"] = ",".join(dict.fromkeys((*settings.sources, "httproute")))
+    return values
+
+
+def _as_json(entry: ControllerEntry | GatewayEntry) -> dict[str, object]:
+    return {key.removesuffix("_name"): it for key, it in entry._asdict().items() if it}
+
+
+def _extended(
+    policy: Mapping[str, Sequence[str]], allowed: Iterable[tuple[str, str]]
+) -> Mapping[str, Sequence[str]]:
+    """Return a policy that also allows each namespace its host or port."""
+    extended = {namespace: list(it) for namespace, it in policy.items()}
+    for namespace, host in allowed:
+        if host not in extended.setdefault(namespace, []):
+            extended[namespace].append(host)
+    return extended

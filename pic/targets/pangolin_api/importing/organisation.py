@@ -1,0 +1,93 @@
+"""Reads every resource of an organisation, with all that decides who gets in. It only sends GET."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from typing import TypeVar
+
+from pic.core.frozen import frozen
+from pic.model.access import Access
+from pic.model.pass_through import OPTIONS, OptionValues
+from pic.model.plan import LiveResource
+from pic.model.published import DetailLevel, PublicResource, Published, Question
+from pic.model.register import HostEntry
+from pic.settings.parse import Settings
+from pic.targets.pangolin_api import live, reading
+from pic.targets.pangolin_api.client import private
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
+from pic.targets.pangolin_api.host_reading import ApiHostReader
+
+Row = TypeVar("Row")
+# How many resources are read between two lines of progress.
+BATCH = 100
+# These come with the resource itself, so asking for them costs no request.
+_OPTIONS = Access(pass_through=OptionValues(dict.fromkeys(OPTIONS, "")))
+
+
+@frozen
+class Organisation:
+    """All that an organisation has.
+
+    Attributes:
+        published: Has a reading of each resource, and also the resources without a host.
+        reader: Answers further questions from the answers that it has, as far as it can.
+        unread: Why Pangolin did not give a list, by the words for that list.
+    """
+
+    published: Published
+    reader: ApiHostReader
+    unread: Mapping[str, str]
+
+    def live(self, row: PublicResource) -> LiveResource:
+        """Return a resource in the form that reports take."""
+        return live.of_row(self.published, row, HostEntry(row.host, "", ""), {}, offered=True)
+
+    @property
+    def listed(self) -> Published:
+        """What a deployment knows before it reads single resources."""
+        rows = tuple(it for it in self.published.resources if it.host)
+        return replace(self.published, resources=rows, readings={})
+
+
+def read(
+    settings: Settings, environment: Mapping[str, str], progress: Callable[[str], None]
+) -> Organisation:
+    """Return the organisation of the settings. What the key may not read is noted, not empty.
+
+    Raises:
+        PangolinError: Pangolin does not answer, or does not list its public resources.
+    """
+    reader = replace(reading.connect(settings, environment, None), kept={})
+    unread: dict[str, str] = {}
+
+    def optional(words: str, rows: Callable[[], tuple[Row, ...]]) -> tuple[Row, ...]:
+        try:
+            return rows()
+        except (RejectedError, NoRouteError) as error:
+            unread[words] = str(error)
+            return ()
+
+    rows = reader.resources() + optional("private resources", lambda: private.resources(reader))
+    sites, domains = optional("sites", reader.sites), optional("base domains", reader.domains)
+    reading.refuse_nothing(settings, [*rows, *sites, *domains, *unread])
+    members = reading.members(reader)
+    hosts = ApiHostReader(reader, members)
+    readings = {}
+    for start in range(0, len(rows), BATCH):
+        if len(rows) > BATCH:
+            progress(f"pic has read {start} of {len(rows)} resources")
+        batch = rows[start : start + BATCH]
+        readings.update(hosts.read([Question(it, DetailLevel.WHOLE, _OPTIONS) for it in batch], ""))
+    published = Published(
+        settings.pangolin_url,
+        settings.pangolin_org,
+        sites,
+        domains,
+        # A resource without a reading was deleted meanwhile.
+        tuple(it for it in rows if it.id in readings),
+        readings,
+        members,
+        reader.dialect.word,
+        private_asked=True,
+        response_headers=reader.dialect.response_headers,
+    )
+    return Organisation(published, hosts, {**unread, **members.unread})
