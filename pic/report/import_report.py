@@ -30,7 +30,7 @@ class Flaw(StrEnum):
     SKIPPED = "login-skipped-by-some"
 
 
-class Outcome(StrEnum):
+class Movability(StrEnum):
     """Whether a resource can move to pic, in the order of the report. JSON has the values."""
 
     STAYS = "stays"
@@ -44,10 +44,10 @@ _WORDS = {
     Flaw.OPEN: ("OPEN: every visitor skips its login", "open despite a login"),
     Flaw.FORGOTTEN: ("FORGOTTEN: its Service is gone", "forgotten"),
     Flaw.SKIPPED: ("some requests skip its login", "with a login that some requests skip"),
-    Outcome.EQUAL: ("can move, with equal access and reach", "can move unchanged"),
-    Outcome.DIFFERS: ("can move, with differences", "can move with differences"),
-    Outcome.STAYS: ("no proposal", "without a proposal"),
-    Outcome.MANAGED: ("managed by pic", "managed by pic"),
+    Movability.EQUAL: ("can move, with equal access and reach", "can move unchanged"),
+    Movability.DIFFERS: ("can move, with differences", "can move with differences"),
+    Movability.STAYS: ("no proposal", "without a proposal"),
+    Movability.MANAGED: ("managed by pic", "managed by pic"),
 }
 
 
@@ -74,7 +74,7 @@ class Entry:
     access: Json
     leads_to: Sequence[str]
     flaws: Sequence[Flaw]
-    outcome: Outcome
+    outcome: Movability
     reason: str = ""
     annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     differences: Sequence[str] = ()
@@ -124,7 +124,7 @@ def render_text(found: Import) -> str:
 
 
 def _order(entry: Entry) -> tuple[int, str]:
-    ranks = [*Flaw, *Outcome]
+    ranks = [*Flaw, *Movability]
     return min(map(ranks.index, (*entry.flaws, entry.outcome))), entry.host or entry.name
 
 

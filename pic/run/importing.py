@@ -15,7 +15,7 @@ from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.plan import Resource, Snapshot
 from pic.model.published import PublicResource
-from pic.report.import_report import Entry, Import, Outcome
+from pic.report.import_report import Entry, Import, Movability
 from pic.run import readers, stack_config
 from pic.run.readers import DetailReader, Reading
 from pic.run.run_context import RunContext, gather
@@ -27,7 +27,7 @@ from pic.targets.pangolin_api.importing import entries, needed_settings, organis
 from pic.targets.pangolin_api.importing.comparison import Trial
 from pic.targets.pangolin_api.importing.destinations import Destination, Destinations
 from pic.targets.pangolin_api.importing.manifests import Objects
-from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, Proposal
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
 
 FindControllers = Callable[[Transport, Settings], Sequence[ControllerEntry]]
 
@@ -119,12 +119,12 @@ class _Proof:
         self._request, self._org, self._transport = request, org, transport
         self._objects, self._sites, self._settings = objects, sites, request.settings({})
         self._entries: dict[int, Entry] = {}
-        self._proposals: dict[int, Proposal] = {}
+        self._proposals: dict[int, ProposedMove] = {}
 
     def add(self, row: PublicResource, destination: Destination) -> None:
         """Add a resource, with its proposal if it can have one."""
         entry = self._entries[row.id] = entries.of(self._org, row, destination)
-        if entry.outcome is Outcome.MANAGED:
+        if entry.outcome is Movability.MANAGED:
             return
         try:
             entries.check_movable(self._org, row, entry, self._settings)

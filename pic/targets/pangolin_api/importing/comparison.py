@@ -16,9 +16,9 @@ from pic.model.policy import AccessPolicy
 from pic.model.published import Published
 from pic.model.widening import widenings
 from pic.planning.hosts import reached
-from pic.report.import_report import Entry, Outcome
+from pic.report.import_report import Entry, Movability
 from pic.targets.pangolin_api import forwarding, sites, take_over
-from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Proposal
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError, ProposedMove
 
 
 class Trial:
@@ -38,7 +38,7 @@ class Trial:
             for host in [notice.host] if notice.host else notice.hosts:
                 self._warnings[host].append(notice.message)
 
-    def proved(self, entry: Entry, proposal: Proposal) -> Entry:
+    def proved(self, entry: Entry, proposal: ProposedMove) -> Entry:
         """Return the entry of a resource with its proposal, and with what the move would change.
 
         Raises:
@@ -57,7 +57,7 @@ class Trial:
         kept, _ = forwarding.fates(self._published, live.pangolin_id, planned)
         return replace(
             entry,
-            outcome=Outcome.DIFFERS if differences else Outcome.EQUAL,
+            outcome=Movability.DIFFERS if differences else Movability.EQUAL,
             annotations={it.about.title: it.annotations for it in proposal.edits},
             differences=differences,
             warnings=warnings,

@@ -5,7 +5,7 @@ from pic.model.plan import Snapshot
 from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in
 from pic.model.published import PublicResource
 from pic.report.explain.access_summary import AccessMethods
-from pic.report.import_report import Entry, Flaw, Outcome
+from pic.report.import_report import Entry, Flaw, Movability
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api import rules
 from pic.targets.pangolin_api.importing.destinations import Destination
@@ -27,7 +27,7 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         AccessMethods(live, live.policy).as_json(),
         destination.lines,
         _flaws(live.policy, destination),
-        Outcome.MANAGED if row.nice_id.startswith(MARK) else Outcome.STAYS,
+        Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
     )
 
 

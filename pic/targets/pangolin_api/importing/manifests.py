@@ -12,7 +12,7 @@ from pic.model.plan import KUBECTL
 from pic.settings.kinds import BY_NAME
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import maps_at, part, word
-from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, Proposal
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
 
 _LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 # The filters and annotations that can have the value of a header.
@@ -59,7 +59,7 @@ class Objects:
             metadata["labels"] = labels
         return _annotated({**base, "spec": body.get("spec")}, annotations)
 
-    def check_printable(self, proposal: Proposal) -> None:
+    def check_printable(self, proposal: ProposedMove) -> None:
         """Raise a `CannotMoveError` if a manifest of a proposal may have the value of a header."""
         for edit in (it for it in proposal.edits if not it.spec):
             base = self._base(edit.about, None)

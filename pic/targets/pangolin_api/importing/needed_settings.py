@@ -9,11 +9,11 @@ from pic.model.plan import Resource
 from pic.model.ports import Port
 from pic.settings.fields import ControllerEntry, GatewayEntry
 from pic.settings.parse import Settings, Tenants
-from pic.targets.pangolin_api.importing.proposals import Proposal
+from pic.targets.pangolin_api.importing.proposals import ProposedMove
 
 
 def of(
-    proposals: Collection[Proposal], settings: Settings, exposed: Iterable[Resource]
+    proposals: Collection[ProposedMove], settings: Settings, exposed: Iterable[Resource]
 ) -> dict[str, str]:
     """Return the whole new value of each setting that must change, as `--config` takes it.
 
@@ -45,7 +45,7 @@ def of(
     return {key: it if isinstance(it, str) else json.dumps(it) for key, it in values.items()}
 
 
-def _of_proxies(proposals: Collection[Proposal], settings: Settings) -> dict[str, object]:
+def _of_proxies(proposals: Collection[ProposedMove], settings: Settings) -> dict[str, object]:
     values: dict[str, object] = {}
     # A proxy has one entry. Hosts that reach it at a rarer port then fail their proof.
     entries: dict[tuple[type, str], ControllerEntry | GatewayEntry] = {}

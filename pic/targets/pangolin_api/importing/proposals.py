@@ -54,7 +54,7 @@ class Edit(NamedTuple):
 
 
 @frozen
-class Proposal:
+class ProposedMove:
     """What pic needs in order to take over one resource.
 
     Attributes:
@@ -74,7 +74,7 @@ class Proposal:
                 raise CannotMoveError(f"{edit.about.title} would also ask for {others[0]}")
 
 
-def propose(live: LiveResource, destination: Destination, settings: Settings) -> Proposal:
+def propose(live: LiveResource, destination: Destination, settings: Settings) -> ProposedMove:
     """Return the proposal for a public resource that pic has read completely.
 
     Raises:
@@ -108,7 +108,7 @@ def propose(live: LiveResource, destination: Destination, settings: Settings) ->
         return _opting_in(live, destination, {**values, **_of_host(live)}, settings)
     else:
         edits = list(_new_ingresses(live, services, {**values, **_of_host(live)}, settings))
-    return Proposal(live.host, edits, is_external=any(it.external for it in services))
+    return ProposedMove(live.host, edits, is_external=any(it.external for it in services))
 
 
 def _of_host(live: LiveResource) -> Values:
@@ -131,7 +131,7 @@ def _of_host(live: LiveResource) -> Values:
 
 def _opting_in(
     live: LiveResource, destination: Destination, values: Values, settings: Settings
-) -> Proposal:
+) -> ProposedMove:
     """Return the proposal for a host whose backend is a proxy."""
     host, target = live.host, live.spec.targets[0]
     service, scheme = destination.services[target.ip], _SCHEMES.get(target.method)
@@ -149,11 +149,11 @@ def _opting_in(
     if listeners and (len(listeners) == len(routes) or not classes):
         gateway = listeners[0].gateway.source.about
         if entry_for(ParentRef(gateway.kind, gateway.namespace, gateway.name), settings.gateways):
-            return Proposal(host, edits)
+            return ProposedMove(host, edits)
         # Without this, pic would expose every route of the Gateway.
         edits.append(Edit(gateway, _annotations({"enabled": "false"})))
         entry = GatewayEntry(str(gateway), "", GatewayTarget.GATEWAY, address, scheme)
-        return Proposal(host, edits, entry)
+        return ProposedMove(host, edits, entry)
     if not classes:
         raise CannotMoveError(f"pic knows no ingress class of the proxy at {address}")
 
@@ -165,8 +165,8 @@ def _opting_in(
         about = Ref(names.INGRESS, routes[0].about.namespace, f"pangolin-{host}")
         edits = [Edit(about, annotations, {"ingressClassName": name, "rules": [{"host": host}]})]
     if any(it.class_name == name for it in settings.controllers):
-        return Proposal(host, edits)
-    return Proposal(host, edits, ControllerEntry(name, address, scheme=scheme))
+        return ProposedMove(host, edits)
+    return ProposedMove(host, edits, ControllerEntry(name, address, scheme=scheme))
 
 
 def _new_ingresses(
