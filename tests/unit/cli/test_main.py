@@ -48,6 +48,7 @@ PLAN_FILES = ("plan", "--offline", "--manifests", "web.yaml")
 # Loaded here and not by the first command line, so that their coverage counts wherever that runs.
 MODULES = [import_module(f"pic.cli.verbs.{name}") for name in SUMMARIES]
 VERBS = (
+    "import",
     "init",
     "doctor",
     "plan",
@@ -113,7 +114,7 @@ def test_the_help_shows_the_daily_verbs_first_and_all_in_groups(capsys: Capture)
 
     assert [re.findall(r"^  (\w+)", lines, re.MULTILINE) for _, lines in groups] == [
         ["diff", "up", "status", "explain", "acknowledge", "plan", "preview"],
-        ["init", "site", "doctor", "admission", "completion", "help", "version"],
+        ["import", "init", "site", "doctor", "admission", "completion", "help", "version"],
         ["history", "drift", "page"],
         ["watch", "snapshot", "comment"],
         ["destroy"],
