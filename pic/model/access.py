@@ -6,8 +6,9 @@ pic has set there before.
 
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import fields, replace
-from ipaddress import ip_network
+from contextlib import suppress
+from dataclasses import field, fields, replace
+from ipaddress import ip_address, ip_network
 from typing import Any, Protocol
 
 from pic.core.frozen import frozen
@@ -19,6 +20,7 @@ ALLOW, DENY, PASS = "allow", "deny", "pass"
 OPENNESS = (DENY, PASS, ALLOW)
 # The login methods with a value from a Secret: their parts of `Access`, and their words.
 LOCKS = {"password": "password", "pincode": "PIN", "basic_auth": "basic login"}
+OTHER_COUNTRY = "country-is-not"
 # Values of rules that concern every visitor.
 _EVERYONE = frozenset({"0.0.0.0/0", "::/0", "ALL"})
 
@@ -27,18 +29,32 @@ _EVERYONE = frozenset({"0.0.0.0/0", "::/0", "ALL"})
 class AccessRule:
     """A rule that comes before the login; of several, the first that concerns a visitor counts.
 
+    A rule takes any spelling, and keeps `match` and `value` in their normal form. So it is equal to
+    the same rule from an annotation, from Pangolin, from the register or from the state.
+
     Attributes:
         action: `allow` opens, `deny` refuses, `pass` asks for the login.
-        match: `cidr`, `ip`, `path`, `country` or `asn`.
-        value: In its normal form.
+        match: `cidr`, `ip`, `path`, `country`, `country-is-not`, `region` or `asn`.
+        spelling: The match and the value as they were given.
     """
 
     action: str
     match: str
     value: str
+    spelling: tuple[str, ...] = field(default=(), compare=False, repr=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "spelling", self.spelling or (self.match, self.value))
+        object.__setattr__(self, "match", self.match.replace("_", "-"))
+        object.__setattr__(self, "value", _normal(self.match, self.value))
 
     def __str__(self) -> str:
         return f"{self.action} {self.match} {self.value}"
+
+    @property
+    def written(self) -> str:
+        """The rule as it was given. Digests and the register have it so, and must not change."""
+        return " ".join((self.action, *self.spelling))
 
     @property
     def behind_login(self) -> "AccessRule":
@@ -53,6 +69,8 @@ class AccessRule:
     @property
     def concerns_everyone(self) -> bool:
         """Whether it fits about every visitor from the internet."""
+        if self.match == OTHER_COUNTRY:
+            return self.value != "ALL"  # nobody is outside all countries
         return self.is_total or self.value in _EVERYONE
 
     def covers(self, other: "AccessRule") -> bool:
@@ -61,7 +79,9 @@ class AccessRule:
             return True
         if self.match == other.match == "path":
             folder = self.value.removesuffix("*")
-            return folder.endswith("/") and folder != self.value and other.value.startswith(folder)
+            # `/share/*` also fits `/share` itself.
+            is_below = f"{other.value}/".startswith(folder)
+            return folder.endswith("/") and folder != self.value and is_below
         if self.match != "cidr" or other.match not in ("cidr", "ip"):
             return False
         try:
@@ -69,6 +89,22 @@ class AccessRule:
         except ValueError:
             return False
         return inner[0] in outer and inner[-1] in outer
+
+
+def _normal(match: str, value: str) -> str:
+    """Return one spelling for all that mean the same. A value that cannot be read stays."""
+    if match == "path":
+        # Pangolin compares segments, so a slash at either end means nothing.
+        return f"/{value.removeprefix('/').removesuffix('/')}"
+    if match in ("cidr", "ip"):
+        with suppress(ValueError):
+            return str(ip_address(value) if match == "ip" else ip_network(value, strict=False))
+        return value
+    value = value.strip().upper()
+    if match == "asn" and value != "ALL":
+        number = value.removeprefix("AS").lstrip("0")
+        return f"AS{number}" if number else "ALL"
+    return value
 
 
 def rule(line: str) -> AccessRule:
@@ -222,6 +258,14 @@ def as_json(access: Access) -> dict[str, object]:
         NAMES[part] if isinstance(part, str) else part.key: _json(value)
         for part, value in _parts(access).items()
     }
+
+
+def as_stored(access: Access) -> dict[str, object]:
+    """Return an access as the register has it, where each rule keeps its spelling."""
+    stored = as_json(access)
+    if access.rules:
+        stored["rules"] = [it.written for it in access.rules]
+    return stored
 
 
 def _json(value: object) -> object:

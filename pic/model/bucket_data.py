@@ -32,7 +32,7 @@ def data(bucket: Bucket, entries: Iterable[HostEntry | RecordEntry]) -> dict[str
         return readable
     # Roles and users stay readable: a run looks for them to decide what it asks Pangolin for.
     lists = {
-        it.host: access.as_json(access.Access(emails=it.access.emails, rules=it.access.rules))
+        it.host: access.as_stored(access.Access(emails=it.access.emails, rules=it.access.rules))
         for it in entries
         if isinstance(it, HostEntry) and (it.access.emails or it.access.rules)
     }
@@ -125,7 +125,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         proxy=entry.proxy and _proxy_value(entry.proxy),
         movedFrom=entry.moved_from,
         formerUid=entry.former_uid,
-        access=access.as_json(entry.access),
+        access=access.as_stored(entry.access),
         roleIds=list(entry.role_ids),
         unmanaged=unmanaged.as_json(entry.unmanaged),
         withheld=entry.withheld,

@@ -31,10 +31,10 @@ def openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
     for at, rule in enumerate(new):
         is_new = rule not in old and not any(it.covers(rule) for it in admitted)
         if is_new and is_closed and _opens(rule, [it for it in new[at + 1 :] if it in old]):
-            yield f"{rule} added"
+            yield f"{rule.written} added"
     for at, rule in enumerate(old):
         if rule not in new and _closes(rule, [it for it in old[at + 1 :] if it in new]):
-            yield f"{rule} removed"
+            yield f"{rule.written} removed"
     yield from _reordered(old, new)
 
 
@@ -67,7 +67,7 @@ def _reordered(old: Rules, new: Rules) -> Iterator[str]:
     for (first, was_first), (second, was_second) in combinations(kept, 2):
         is_turned = was_first > was_second
         if is_turned and OPENNESS.index(first.action) > OPENNESS.index(second.action):
-            yield f"{first} before {second}"
+            yield f"{first.written} before {second.written}"
 
 
 def narrowed(old: Rules, new: Rules, *, has_login: bool, wants_login: bool) -> Rules:

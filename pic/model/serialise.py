@@ -174,7 +174,7 @@ EDITED = "-edited"
 def spec_hash(spec: Spec) -> str:
     """Return a text that is the same only for the same targets and the same access."""
     content = list(map(target, sorted(spec.targets, key=order)))
-    if kept := access.as_json(spec.access.in_force):
+    if kept := access.as_stored(spec.access.in_force):
         content.append(kept)
     digest = hashlib.sha256(canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"

@@ -49,7 +49,7 @@ def as_json(policy: AccessPolicy) -> dict[str, object]:
         "block": policy.blocked,
         "login": policy.sso,
         "locks": [part.value for part in policy.locks],
-        "rules": [str(it) for it in policy.rules],
+        "rules": [it.written for it in policy.rules],
         "unreadRules": bool(policy.unread(Part.RULES)),
         "certificate": policy.certificate,
         "sharedPolicy": policy.shared,

@@ -28,7 +28,7 @@ def in_full(policy: AccessPolicy) -> list[object]:
     secrets = [(lock, Stamp.of(stamp).secret) for lock, stamp in policy.locks.items()]
     visitors = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
     switches = [policy.enabled, policy.blocked, policy.private, policy.sso]
-    return [switches, visitors, secrets, [str(rule) for rule in policy.rules]]
+    return [switches, visitors, secrets, [rule.written for rule in policy.rules]]
 
 
 def shown(policy: AccessPolicy) -> str:

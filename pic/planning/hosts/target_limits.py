@@ -144,8 +144,8 @@ class TargetLimits:
 
         The options are health checks, rewrites and those that pic passes through to Pangolin. The
         operator has none of them. With the Integration API (`schema.access`), a private host has
-        none, and a public host lacks only health checks, if its sites do not run newt. A `deny`
-        rule that misses private addresses gets a warning too.
+        none, and a public host lacks only health checks, if its sites do not run newt. A rule
+        that matches less than it seems to gets a warning too.
         """
         left_out: list[Option | str] = [*claim.options.access.pass_through]
         left_out += (it for it in _PATH_OPTIONS if getattr(claim.options, it) is not None)
@@ -159,12 +159,7 @@ class TargetLimits:
             what_lacks_them = "a site that is not of the kind newt"
             cannot_check_health = "health" in left_out and not self._has_newt_sites(claim)
             left_out = ["health"] if cannot_check_health else []
-        if self.schema.access and (rule := _deny_all_with_gap(claim.options.access.rules or ())):
-            message = (
-                f"{rule} does not refuse private addresses, such as that of a proxy in front of"
-                " Pangolin. To refuse everyone else, end the rules with deny cidr 0.0.0.0/0 and"
-                " deny cidr ::/0"
-            )
+        for message in _gaps(claim.options.access.rules or ()) if self.schema.access else ():
             self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         if not left_out:
             return claim
@@ -184,16 +179,23 @@ class TargetLimits:
         return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
 
 
-def _deny_all_with_gap(rules: Sequence[AccessRule]) -> AccessRule | None:
-    """Return a rule such as `deny country ALL`, if private addresses can still get in.
-
-    `ALL` does not match private addresses. A further deny rule for `/*` or `0.0.0.0/0` closes that
-    gap, and then the result is None.
-    """
+def _gaps(rules: Sequence[AccessRule]) -> Iterator[str]:
+    """Yield a message for each rule that matches less than its author probably expects."""
     denied = [rule for rule in rules if rule.action == DENY]
-    if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
-        return None
-    return next((rule for rule in denied if rule.value == "ALL"), None)
+    # `ALL` does not match private addresses, but a further rule may refuse them.
+    is_closed = any(rule.value in ("/*", "0.0.0.0/0") for rule in denied)
+    for rule in rules:
+        if rule in denied and rule.value == "ALL" and rule.concerns_everyone and not is_closed:
+            yield (
+                f"{rule} does not refuse private addresses, such as that of a proxy in front of"
+                " Pangolin. To refuse everyone else, end the rules with deny cidr 0.0.0.0/0 and"
+                " deny cidr ::/0"
+            )
+        if rule.written.endswith("/") and not rule.value.endswith(("/", "/*")):
+            yield (
+                f"{rule.written} matches nothing below that path. Write {rule.value}/* to include"
+                f" that, or else {rule.value}"
+            )
 
 
 def _annotations_of(claim: Claim, option: Option | str) -> list[str]:

@@ -1,7 +1,7 @@
 """Parses the values of the annotations for access as code, or says what is wrong with one. No I/O.
 
 A value that Pangolin would refuse, or would take for something else, never leaves pic. So each
-parser is as strict as Pangolin, and stricter where two spellings would count as two values.
+parser is as strict as Pangolin, and stricter where a value is probably a mistake.
 """
 
 import re
@@ -11,7 +11,7 @@ from ipaddress import ip_address, ip_network
 import yaml
 
 from pic.core import lists
-from pic.model.access import ALLOW, DENY, PASS, AccessRule
+from pic.model.access import ALLOW, DENY, OTHER_COUNTRY, PASS, AccessRule
 from pic.model.pass_through import HOST_PATTERN, Value, ValueType
 
 _ISO_3166 = """
@@ -27,6 +27,11 @@ _ISO_3166 = """
 """
 # Beyond the standard, Pangolin knows two withdrawn codes, Asia/Pacific, and all countries.
 COUNTRIES = frozenset({*_ISO_3166.split(), "AN", "CS", "AP", "ALL"})
+# The continents and their parts, as the United Nations number them.
+_M49 = """
+    002 005 009 011 013 014 015 017 018 019 021 029 030 034 035 039 053 054 057 061 142 143 145 150
+    151 154 155
+"""
 
 
 # Pangolin gives the role of administrators this name, which cannot be changed.
@@ -49,8 +54,8 @@ _EMAIL = re.compile(
     r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
 )
 _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
-_GLOB = re.compile(r"(?!.*//)/([-\w.~/*&=+!$'(),;:@]|%[0-9A-Fa-f]{2})*", re.ASCII)
-_ASN = re.compile(r"(?:AS)?(\d{1,10})")
+_GLOB = re.compile(r"(?!.*//)([-\w.~/*&=+!$'(),;:@#]|%[0-9A-Fa-f]{2})+", re.ASCII)
+_ASN = re.compile(r"ALL|(AS)?0*[1-9][0-9]*")
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
 _REPLACEMENT = re.compile(r"[!-_a-~]+")
@@ -142,7 +147,7 @@ def _rule(number: int, item: object) -> AccessRule:
             f"a list of rules. Rule {number}, {shown!r}, is not three words (an action, what to"
             " match, and a value)"
         ) from None
-    return _checked(number, action.lower(), match.lower(), value)
+    return _checked(number, action.lower(), match.lower().replace("_", "-"), value)
 
 
 def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
@@ -198,10 +203,10 @@ def _glob(value: str) -> str:
     """Return the path of a rule, or raise a ValueError that says what a path may contain."""
     if not _GLOB.fullmatch(value):
         raise ValueError(
-            "not a valid path. A path begins with /, may have * as a wildcard, and contains"
-            " neither ? nor //"
+            "not a valid path. A path may have * as a wildcard, and contains neither ? nor //"
         )
-    return value
+    # Not even the register should change if someone adds the first slash.
+    return f"/{value.removeprefix('/')}"
 
 
 def _country(value: str) -> str:
@@ -211,14 +216,18 @@ def _country(value: str) -> str:
     return value.upper()
 
 
+def _region(value: str) -> str:
+    """Return the number of a region, or raise a ValueError."""
+    if value not in _M49.split():
+        raise ValueError("not a region. Write its UN M49 code, such as 150 for Europe")
+    return value
+
+
 def _asn(value: str) -> str:
     """Return an autonomous system number such as AS64500, or raise a ValueError."""
-    if value.upper() == "ALL":
-        return "ALL"
-    found = _ASN.fullmatch(value.upper())
-    if not found or not 0 < int(found[1]) < 2**32:
+    if not _ASN.fullmatch(value.upper()):
         raise ValueError("not an autonomous system number. Write a number such as AS64500, or ALL")
-    return f"AS{int(found[1])}"
+    return AccessRule(DENY, "asn", value).value
 
 
 _PARSER_BY_MATCH: Mapping[str, Callable[[str], str]] = {
@@ -226,6 +235,8 @@ _PARSER_BY_MATCH: Mapping[str, Callable[[str], str]] = {
     "ip": _ip,
     "path": _glob,
     "country": _country,
+    OTHER_COUNTRY: _country,
+    "region": _region,
     "asn": _asn,
 }
 
@@ -237,7 +248,7 @@ def is_possible(rule: AccessRule) -> bool:
     address with an IPv6 zone such as `%eth0`.
     """
     if rule.match == "path":
-        return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.value)
+        return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.written)
     return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
 
 

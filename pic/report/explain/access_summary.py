@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
-from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
+from pic.model.access import ALLOW, DENY, LOCKS, OTHER_COUNTRY, AccessRule
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, is_exhaustive, reached
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
-_SUBJECTS = {"cidr": "from", "ip": "from", "path": "for", "country": "from country"}
+_SUBJECTS = {"cidr": "from", "ip": "from", "path": "for", OTHER_COUNTRY: "from outside"}
 _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
 

@@ -139,4 +139,7 @@ def _ids(
 def numbered(rules: Sequence[AccessRule]) -> Iterator[model.PangolinRule]:
     """Yield rules as Pangolin has them; their priorities only say their order."""
     for at, rule in enumerate(rules, 1):
-        yield model.PangolinRule(at, model.ACTIONS[rule.action], rule.match.upper(), rule.value)
+        # A held host keeps a rule as Pangolin has it, since some spellings never match there.
+        match, value = rule.spelling
+        match = match.upper().replace("-", "_")
+        yield model.PangolinRule(at, model.ACTIONS[rule.action], match, value)

@@ -29,7 +29,7 @@ class PangolinRule:
 
     Attributes:
         action: `ACCEPT`, `DROP` or `PASS`.
-        match: `CIDR`, `IP`, `PATH`, `COUNTRY` or `ASN`.
+        match: Such as `CIDR`, `PATH` or `COUNTRY_IS_NOT`.
     """
 
     priority: int

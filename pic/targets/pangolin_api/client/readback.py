@@ -168,7 +168,7 @@ def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
 
 
 def _line(rule: PangolinRule) -> str:
-    return f"{rule.action} {rule.match} {rule.value}"
+    return f"{rule.action} {rule.match} {rule.planned.value}"
 
 
 def _some(values: frozenset[object]) -> str:

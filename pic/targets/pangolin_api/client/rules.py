@@ -98,9 +98,9 @@ class RuleChange:
             self._set(live, rules)
 
     def _set(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
-        kept = set(self._kept.values())
+        kept = {rule.priority for rule in self._kept.values()}
         self._gone = [it for it in live if it[0] not in self._kept]
-        self._new = [rule for rule in rules if rule not in kept]
+        self._new = [rule for rule in rules if rule.priority not in kept]
 
     @property
     def closing(self) -> tuple[RuleBatch, ...]:
@@ -193,11 +193,21 @@ def _longest(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
         row: list[Pairs] = [()]
         for at, other in enumerate(wanted):
             choices = [rows[-1][at + 1], row[at]]
-            if replace(other, priority=rule.priority) == rule:
+            if _serves_as(rule, other):
                 choices.append((*rows[-1][at], (at, (number, rule))))
             row.append(max(choices, key=len))
         rows.append(row)
     return rows[-1][-1]
+
+
+def _serves_as(live: PangolinRule, wanted: PangolinRule) -> bool:
+    """Say whether a live rule can stay in place of a wanted one.
+
+    Pangolin accepts spellings that it never matches, such as an IPv6 address in capitals. So a rule
+    that may close is written again, and one that opens stays.
+    """
+    is_safe = live.value == wanted.value or live.match == "PATH" or live.action == _ACCEPT
+    return is_safe and (live.planned, live.enabled) == (wanted.planned, wanted.enabled)
 
 
 def _numbers(kept: Pairs, count: int) -> Iterator[int | None]:

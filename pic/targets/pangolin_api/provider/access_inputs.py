@@ -18,7 +18,7 @@ LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
 NAMES = (*LISTS, *(option.field for option in OPTIONS))
 RULE_TYPE = "pangolin:index:Rule"
 ACTIONS = ("ACCEPT", "DROP", "PASS")
-# No annotation names the last three, but a held host may have to keep such a rule.
+# No annotation names METHOD, but a held host may have to keep such a rule.
 MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN", "COUNTRY_IS_NOT", "REGION", "METHOD")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
 _SCHEMAS = {str: _TEXT, bool: _FLAG, int: _NUMBER}
@@ -133,7 +133,7 @@ def normal(properties: Raw) -> dict[str, object]:
     """Return the properties in a form in which equal ones are equal; empty is absent."""
     parts = decode(properties)
     values: dict[str, object] = {
-        RULES: [dict(_rule(rule)) for rule in parts["rules"] or ()],
+        RULES: [{**_rule(it), "value": it.planned.value} for it in parts["rules"] or ()],
         ROLES: sorted(parts["roles"] or ()),
         USERS: sorted(parts["users"] or ()),
         EMAILS: sorted(parts["emails"] or ()),
