@@ -19,7 +19,6 @@ class HostKind:
         unfinished: What to do if it stays unfinished; empty if the target says that itself.
         removed: What becomes of a host when pic removes it.
         deleted: Says that it was gone before a run wanted to delete it.
-        disowned: Says that it has lost the mark of the stack, as a template for `pic:takeOver`.
         schema: What it can hold; None if a CRD or `pic:resourceSchema` says that.
         moves_in_place: Whether only the register has its namespace, so that a move is an update.
         unpublishes: Whether its deletion takes the host offline, at once and for certain.
@@ -35,7 +34,6 @@ class HostKind:
     unfinished: str
     removed: str
     deleted: str
-    disowned: str
     schema: Schema | None = None
     moves_in_place: bool = False
     unpublishes: bool = False
@@ -61,10 +59,6 @@ OF_OPERATOR = HostKind(
     unfinished="Check that the Pangolin operator runs, and read its log",
     removed="is removed",  # Pangolin may go on serving the host.
     deleted="its object was deleted",
-    disowned=(
-        "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
-        " its host, so delete it with kubectl"
-    ),
 )
 IN_PANGOLIN = HostKind(
     target="the Integration API",
@@ -77,11 +71,6 @@ IN_PANGOLIN = HostKind(
     unfinished="",
     removed="goes offline",
     deleted="its resource was gone",
-    disowned=(
-        "its resource in Pangolin has another niceId now, so pic neither changes nor deletes"
-        " it. Someone has renamed it, or restored Pangolin. If an Ingress asks for the host,"
-        " add the host to {}. Otherwise delete the resource in the dashboard of Pangolin"
-    ),
     schema=SCHEMA_API,
     moves_in_place=True,
     unpublishes=True,

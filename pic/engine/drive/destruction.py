@@ -117,13 +117,7 @@ class Destruction:
                 )
                 yield warning, urns
         if urns := kept_resources.untaken(self.context, state):
-            yield (
-                (
-                    f"pic did not delete {counted(len(urns))} of other owners, which it had not"
-                    " taken over"
-                ),
-                urns,
-            )
+            yield f"pic did not delete {counted(len(urns))} that it does not manage", urns
         if urns := kept_resources.adopted(self.context, state):
             yield f"pic did not delete {counted(len(urns))} that another stack has taken over", urns
         if shared := kept_resources.shared_records(self.context, state):

@@ -87,7 +87,7 @@ def _with_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> R
     disowned = {
         name: live
         for name, live in _disowned(context, state).items()
-        if not state.resources[name].unclaimed
+        if not _is_unmarked(live, state.resources[name])
         and not (refreshes and _was_relabelled(live, state.resources[name]))
     }
     waiting = _without_waiting(context, state)
@@ -98,6 +98,14 @@ def _with_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> R
     lost = (it for it in disowned.values() if config.ownership.of(it) is not OwnerKind.EARLIER)
     config = replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost)))
     return _keeping(replace(waiting, config=config), state, disowned)
+
+
+def _is_unmarked(live: LiveResource, entry: StateResource) -> bool:
+    """Say whether a resource in Pangolin has no marker yet, or has lost it.
+
+    It must not stay declared, because the engine would write the marker after a refresh.
+    """
+    return entry.unclaimed or bool(live.pangolin_id and not live.labels)
 
 
 def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
@@ -135,12 +143,17 @@ def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResour
 
 
 def untaken(context: RunContext, state: StackState) -> list[str]:
-    """Return the URNs of what a take-over has imported and not finished, and no longer asks for.
+    """Return the URNs of the resources in Pangolin that have no marker, and that nothing asks for.
+
+    A take-over has imported one and not finished, or someone has given it another niceId.
 
     They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
     """
-    entries = (state.resources[name] for name in _disowned(context, state))
-    return [entry.urn for entry in entries if entry.unclaimed]
+    return [
+        state.resources[name].urn
+        for name, live in _disowned(context, state).items()
+        if _is_unmarked(live, state.resources[name])
+    ]
 
 
 def adopted(context: RunContext, state: StackState) -> list[str]:
@@ -153,7 +166,10 @@ def adopted(context: RunContext, state: StackState) -> list[str]:
 
 
 def _disowned_notice(live: LiveResource) -> Notice:
-    message = live.kind.disowned.format(wording.setting("takeOver"))
+    message = (
+        "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
+        " its host, so delete it with kubectl"
+    )
     if STACK_LABEL in live.labels:
         message = "another stack has taken it over, so this stack neither changes nor deletes it"
     about = Ref(live.kind.name, *live.key)

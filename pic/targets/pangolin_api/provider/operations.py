@@ -300,7 +300,8 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
     else:
         return
     _refuse_another(number, host, nice_id, state)
-    if state.get(UNCLAIMED) and not naming.is_marker(nice_id) and not is_bare:
+    # A take-over has not marked it yet, or someone has renamed it in order to keep it.
+    if not naming.is_marker(nice_id) and not is_bare:
         return
     if resource.is_taken(nice_id, state):
         return

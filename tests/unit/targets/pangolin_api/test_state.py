@@ -232,7 +232,7 @@ def test_a_deep_read_counts_only_once_its_run_has_ended(publisher: Publisher) ->
     assert not last_run.unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
 
 
-def test_a_resource_with_another_marker_is_left_alone(publisher: Publisher) -> None:
+def test_a_resource_that_has_lost_its_marker_only_leaves_the_state(publisher: Publisher) -> None:
     publisher.ingresses(ingress("web", HOST, OTHER))
     state = state_of(publisher, publisher.deploy())
     number = publisher.id_of()
@@ -240,12 +240,10 @@ def test_a_resource_with_another_marker_is_left_alone(publisher: Publisher) -> N
 
     situation = kept_resources.withhold(publisher.situation(), state)
 
-    assert [it.name for it in situation.kept["pangolin-api"]] == [HOST]
-    assert [(it.reason, it.about.name) for it in situation.config.remarks] == [
-        (Reason.NO_LONGER_OURS, "mine-now")
-    ]
-    # A restored Pangolin looks the same, and deleting the resource would then lose a wanted host.
-    assert "pic:takeOver" in situation.config.remarks[0].message
+    assert (situation.kept, situation.plan.hosts) == ({}, {OTHER})
+    assert kept_resources.untaken(situation, state) == [state.resources[HOST].urn]
+    # A restored Pangolin looks the same, so the user has to hear of it.
+    assert [(it.reason, it.host) for it in situation.plan.notices] == [(Reason.HOST_CONFLICT, HOST)]
 
 
 def test_a_destruction_imports_what_the_state_lacks(publisher: Publisher) -> None:

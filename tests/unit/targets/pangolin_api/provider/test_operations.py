@@ -337,10 +337,14 @@ def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(ser
 
 @pytest.mark.parametrize(
     ("nice_id", "stays"),
-    [("pic-shop-0b0b0b0b-0123456789ab", True), ("pic-prod-0a0a0a0a-ba9876543210", False)],
-    ids=["another stack", "this stack"],
+    [
+        ("pic-shop-0b0b0b0b-0123456789ab", True),
+        ("wiki", True),
+        ("pic-prod-0a0a0a0a-ba9876543210", False),
+    ],
+    ids=["another stack", "no stack", "this stack"],
 )
-def test_a_delete_only_forgets_what_another_stack_has_adopted(server, nice_id, stays):
+def test_a_delete_only_forgets_what_has_lost_the_marker_of_this_stack(server, nice_id, stays):
     ours = wanted(nice_id="pic-prod-0a0a0a0a-0123456789ab")
     number, state = operations.create(link(server), properties(ours))
     server.ask("POST", f"/resource/{number}", {"niceId": nice_id})
