@@ -28,6 +28,8 @@ from dev.workspace import ROOT
 
 FILE = ROOT / ".toolchain" / "practice.env"
 DOMAIN = "example.com"
+# The Service of the tutorial, so that `pic import` has something to propose.
+BACKEND = "whoami.demo.svc.cluster.local"
 
 
 class PracticeError(Exception):
@@ -74,7 +76,7 @@ def create_by_hand(host: str, environment: Mapping[str, str]) -> None:
     new = {"name": "Made by hand", "http": True, "protocol": "tcp", **where}
     path = f"/resource/{ask('PUT', f'/org/{ORG}/resource', new)['resourceId']}"
     ask("POST", path, {"sso": True})
-    ask("PUT", f"{path}/target", {"siteId": site, "ip": "10.0.0.9", "port": 80, "method": "http"})
+    ask("PUT", f"{path}/target", {"siteId": site, "ip": BACKEND, "port": 80, "method": "http"})
 
 
 def run() -> None:
@@ -109,7 +111,7 @@ def main() -> None:
             run()
         else:
             create_by_hand(host, os.environ)
-            print(f"Created {host}, with a login and the backend 10.0.0.9:80.")
+            print(f"Created {host}, with a login and the backend {BACKEND}:80.")
     except (ControlPlaneError, OSError, PracticeError, toolchain.ToolchainError) as error:
         sys.exit(str(error))
 

@@ -15,7 +15,7 @@ HOSTS = {
     "access": {"wiki.example.com", "photos.example.com"},
     "routing": {"tcp:15432"},
     "held-changes": {"news.example.com"},
-    "migrating": {"legacy.example.com"},
+    "migrating": set(),  # It saves only a Service, which test_migrating.py exposes.
 }
 
 
