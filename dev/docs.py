@@ -11,7 +11,7 @@ from string import Template
 
 from dev import chart, keywords
 from dev.watch_permissions import watch_permissions
-from pic.model.pass_through import OPTIONS
+from pic.model.pass_through import OPTIONS, SSO_PROVIDER
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.settings.parse import parse, settings_table
@@ -24,10 +24,10 @@ _TEMPLATES = Path(__file__).resolve().parent / "pages"
 # The rows of each table. `make docs` fails if an annotation or a setting is in none of them.
 _ANNOTATIONS = {
     "hosts": "enabled tunnel-name domain-name subdomain",
-    "access": "sso sso-roles sso-users whitelist-emails password-secret-ref pincode-secret-ref"
-    " basic-auth-secret-ref rules visibility block-access",
+    "access": "sso sso-roles sso-users sso-provider whitelist-emails password-secret-ref"
+    " pincode-secret-ref basic-auth-secret-ref rules visibility block-access",
     "backends": "path-regex rewrite-path rewrite-type backend-scheme "
-    + " ".join(option.annotation for option in OPTIONS),
+    + " ".join(option.annotation for option in OPTIONS if option is not SSO_PROVIDER),
     "health": "health-check-path health-check-interval health-check-port health-check-mode"
     " health-check-status",
     "ports": "tcp-ports udp-ports",

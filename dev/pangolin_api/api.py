@@ -66,6 +66,8 @@ class Api:
         if not request.path.startswith("/v1/"):
             return no_route(request)
         key = self._key(request.authorization)
+        if (request.method, request.path) == ("GET", "/v1/idp"):
+            return Listing(self._installation).providers(request)  # any key may ask
         for route in self._routes:
             match = route.path.fullmatch(request.path)
             if match and route.method == request.method:

@@ -23,6 +23,11 @@ class Listing:
         schema.check_keys(request.query, bodies.OFFSETS)
         return offset_page("domains", domains, request)
 
+    def providers(self, request: Request) -> Answer:
+        """List the identity providers of the whole server, with limit and offset."""
+        schema.check_keys(request.query, bodies.OFFSETS)
+        return offset_page("idps", list(self._store.providers.values()), request)
+
     def roles(self, org: str, request: Request) -> Answer:
         """List roles."""
         return self._page("roles", _of(org, self._store.roles.values()), request, rows.role)

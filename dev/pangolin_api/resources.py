@@ -89,6 +89,9 @@ class Resources:
         self._check_certificates(row, body)
         self._leave_policy(row, body)
         self._refuse_name(row, body.get("niceId"))
+        if body.get("skipToIdpId") and body["skipToIdpId"] not in self._store.providers:
+            # A foreign key of the database refuses it, so nothing else of the request is stored.
+            raise Refusal(500, "An error occurred")
         if body.get("domainId"):
             host = full_domain(self._store, body["domainId"], body.get("subdomain"))
             refuse_taken(self._installation, host, number)

@@ -91,6 +91,7 @@ class Store:
         self.newts: dict[int, Row] = {}
         self.roles: dict[int, Row] = {}
         self.users: dict[str, Row] = {}
+        self.providers: dict[int, Row] = {}
         self.resources: dict[int, Row] = {}
         self.targets: dict[int, Row] = {}
         self.inline: dict[int, Policy] = {}
@@ -201,6 +202,27 @@ class Store:
             "description": f"The role {name}",
         }
         return role
+
+    def provider(self, name: str) -> int:
+        """Add an identity provider and return its id. It serves all organisations."""
+        number = self.next_id("provider")
+        self.providers[number] = {
+            "idpId": number,
+            "name": name,
+            "type": "oidc",
+            "variant": "oidc",
+            "orgCount": 0,
+            "autoProvision": False,
+            "tags": None,
+        }
+        return number
+
+    def delete_provider(self, number: int) -> None:
+        """Delete an identity provider, and with it each redirect to it."""
+        del self.providers[number]
+        for policy in (*self.inline.values(), *self.own.values(), *self.shared.values()):
+            if policy.flags.get("skipToIdpId") == number:
+                policy.flags["skipToIdpId"] = None
 
     def user(self, org: str, email: str) -> str:
         """Add a user and return the id."""

@@ -9,6 +9,8 @@ A field belongs here only if both of these are true:
   publishes the host without it. A field that decides who gets in is a part of `Access`.
 - A new resource has it unset: null, or false for a boolean. pic unsets the field again when the
   annotation is removed.
+
+`SSO_PROVIDER` needs more than its row, because Pangolin takes an id and not a name.
 """
 
 import re
@@ -114,6 +116,16 @@ TLS_SERVER_NAME = Option(
     title="the TLS server name",
     self_test="TLS name",
 )
+# A plan has the name of the provider. The engine's state and the client have its id, as text. The
+# login that it implies is `sso`, so the option itself protects nothing.
+SSO_PROVIDER = Option(
+    "sso-provider",
+    "skipToIdpId",
+    ValueType(str, "the name of an identity provider", "Keycloak", r"[^\x00-\x1f]+"),
+    meaning="requires a login, and sends visitors straight to this identity provider",
+    title="the redirect to an identity provider",
+    stored_as="ssoProvider",
+)
 OPTIONS = (
     HOST_HEADER,
     TLS_SERVER_NAME,
@@ -125,6 +137,7 @@ OPTIONS = (
         title="sticky sessions",
         self_test="sticky session",
     ),
+    SSO_PROVIDER,
 )
 
 
@@ -156,6 +169,11 @@ class OptionValues(Mapping[Option, Value]):
 
     def __repr__(self) -> str:
         return repr({option.annotation: value for option, value in self._values.items()})
+
+    @property
+    def provider(self) -> str:
+        """The identity provider that visitors go straight to; empty for none."""
+        return text(self._values.get(SSO_PROVIDER))
 
     def updated(self, values: Mapping[Option, Value | None]) -> "OptionValues":
         """Return a copy with some options set, or removed by None."""

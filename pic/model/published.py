@@ -271,6 +271,9 @@ class Published:
         private_unread: Why Pangolin did not list its private resources; empty if it did, or if
             nothing made pic ask.
         response_headers: Whether it can set them; None if nothing made pic ask.
+        providers: The id of each identity provider by its name, or an empty id if several have
+            that name; None if nothing made pic ask.
+        providers_unread: Why Pangolin did not list them; empty if it did.
     """
 
     url: str = ""
@@ -287,6 +290,8 @@ class Published:
     private_refused: bool = False
     private_unread: str = ""
     response_headers: bool | None = None
+    providers: Mapping[str, str] | None = None
+    providers_unread: str = ""
 
     def level(self, resource: ResourceId) -> DetailLevel:
         """Return how much pic has asked about a resource."""

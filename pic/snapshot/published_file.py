@@ -34,6 +34,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         row for row in published.resources if row.nice_id.startswith(_MARK) or row.host in hosts
     ]
     headers = published.response_headers
+    providers = {"providers": published.providers, "providersUnread": published.providers_unread}
     return {
         "silent": silent,
         "url": published.url,
@@ -44,6 +45,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         **(_members(published.members) if published.members else {}),
         **({"privateUnread": published.private_unread} if published.private_asked else {}),
         **({} if headers is None else {"responseHeaders": headers}),
+        **({} if published.providers is None else providers),
     }
 
 
@@ -90,6 +92,7 @@ def _silent(value: object) -> Unanswered | None:
 
 
 def _published(body: Raw) -> Published:
+    providers = {key: text(it) for key, it in mapping(body.get("providers"), "providers").items()}
     return Published(
         text(body.get("url")),
         text(body.get("org")),
@@ -100,6 +103,8 @@ def _published(body: Raw) -> Published:
         private_asked="privateUnread" in body,
         private_unread=text(body.get("privateUnread")),
         response_headers=_known(body.get("responseHeaders")),
+        providers=providers if "providers" in body else None,
+        providers_unread=text(body.get("providersUnread")),
     )
 
 

@@ -265,7 +265,8 @@ class Tenants:
         has_members = not parts.keys().isdisjoint(("roles", "users"))
         # An Ingress that has its own word on the login is not overruled by its Namespace.
         is_said = annotations.get("sso", "true" if "sso" in around else "false") != "false"
-        if is_said or has_members or is_private or MISSPELT in annotations:
+        is_implied = has_members or is_private or "sso-provider" in annotations
+        if is_said or is_implied or MISSPELT in annotations:
             parts["sso"] = True
         if annotations.get("block-access", "false") != "false":
             parts["blocked"] = True

@@ -26,6 +26,7 @@ ANNOTATIONS = {
     "basic-auth-secret-ref": (3, ("door",)),
     "sso-roles": (10, ("Devs", "Devs", "Ops", "Devs, Ops", "Admin", "Nobody")),
     "sso-users": (4, ("ann@example.com", "ann@example.com, bob@example.com")),
+    "sso-provider": (4, ("Keycloak", "Keycloak", "Google", UNREADABLE)),
     "whitelist-emails": (6, ("eve@example.org", "joe@example.org", "*@example.org")),
     "rules": (14, (*RULES, *RULES, UNREADABLE)),
     "visibility": (9, ("private", "private", "private", "private", "public")),
@@ -51,6 +52,7 @@ ANNOTATIONS = {
 OF_OPERATOR = {key: ANNOTATIONS[key] for key in ("sso", "block-access", "enabled", "subdomain")} | {
     "tunnel-name": (3, ("office", "office", "nowhere")),
     "sso-roles": (1, ("Devs",)),
+    "sso-provider": (1, ("Keycloak",)),
     "password-secret-ref": (1, ("door",)),
 }
 # The edits in the dashboard that work against an annotation.
@@ -61,6 +63,7 @@ UNDO = {
     "pincode-secret-ref": [("pincode", False), ("pincode", True)],
     "basic-auth-secret-ref": [("basic", False), ("basic", True)],
     "sso-roles": [("sso", False), ("roles", ("Devs", "Ops")), ("roles", ())],
+    "sso-provider": [("sso", False)],
     "sso-users": [("users", ("bob@example.com",))],
     "whitelist-emails": [("whitelist", None), ("whitelist", PARTS["whitelist"][1])],
     "rules": [("applyRules", False), ("rules", ()), ("rule", "allow path /*")],

@@ -11,6 +11,7 @@ CLIENT = 1
 ROLES = {"Devs": DEVS, "Ops": OPS}
 USERS = {"ann@example.com": ANN, "bob@example.com": BOB}
 SITES = ("home", "office")
+PROVIDERS = ("Keycloak", "Google")
 
 
 class Server(Pangolin):
@@ -28,6 +29,8 @@ class Server(Pangolin):
         assert {name: store.user("home", name) for name in USERS} == USERS
         assert store.client("home", "Printer") == CLIENT
         store.site("home", "Office")
+        for name in PROVIDERS:
+            store.provider(name)
 
     def answer(self, request):
         """Let each health check pass at once, or a run would wait for it."""

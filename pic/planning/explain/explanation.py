@@ -569,19 +569,19 @@ def _misspelling(name: str, claim: Claim) -> str:
     """Return where a protection comes from that a source has turned on by a misspelt annotation.
 
     `name` is `sso` or `block-access`. The text is, for example, `another spelling of …/sso at
-    apps/web`. A misspelt `sso-roles` or `sso-users` also turns `sso` on, and is then named instead.
+    apps/web`. A misspelt annotation that implies `sso` also turns it on, and is then named instead.
     """
     # The correct name of each annotation that looks like one of pic's.
     meant = {annotations.LOOK_ALIKES.meant(key) for key in claim.ingress.annotations}
-    candidates = (name, *annotations.MEMBERS) if name == "sso" else ()
+    candidates = (name, *annotations.IMPLY_SSO) if name == "sso" else ()
     correct_name = next((it for it in candidates if it in meant), name)
     return f"another spelling of {annotations.PREFIX}{correct_name} at {claim.ingress.about.short}"
 
 
 def _members_annotation(claims: Sequence[Claim]) -> str:
-    """Name the first annotation that lists roles or users, and so requires a login; else empty."""
+    """Name the first annotation that requires a login without `sso`; else empty."""
     for claim in claims:
-        for name in annotations.MEMBERS:
+        for name in annotations.IMPLY_SSO:
             key = f"{annotations.PREFIX}{name}"
             if key in claim.ingress.annotations:
                 return f"annotation {key} of {claim.ingress.about.short}"

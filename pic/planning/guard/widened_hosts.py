@@ -101,9 +101,9 @@ def default_logins(
 def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
     """Say whether all sources of a host are Ingresses without an annotation for a login.
 
-    Those annotations are `sso` and the lists of roles and users, which imply a login.
+    Those annotations are `sso` and those that imply it.
     """
-    keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.MEMBERS)}
+    keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.IMPLY_SSO)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
     # An HTTPRoute (`it.route`) does not count, since it may inherit a login from its Gateway.
     return bool(sources) and all(

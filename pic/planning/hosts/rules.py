@@ -8,6 +8,7 @@ from pic.core.frozen import frozen
 from pic.model.access import Access
 from pic.model.notices import Problem
 from pic.model.operators import Organization
+from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import LiveResource, Snapshot, TunnelRef
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources.files import Absences
@@ -143,7 +144,7 @@ class HostRules(ABC):
     # Roles and users
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
-        """Return a problem if a role or user of `access` does not exist in the target.
+        """Return a problem if the target lacks a role, a user or the identity provider of `access`.
 
         By default every name is accepted. A target that has roles and users overrides this.
         """
@@ -151,7 +152,7 @@ class HostRules(ABC):
         return None
 
     def known(self, access: Access) -> Access:
-        """Return `access` without the roles or the users that pic cannot set.
+        """Return `access` without the roles, users or identity provider that pic cannot set.
 
         If one role does not exist in the target, all roles become None, which leaves the live roles
         as they are. The same holds for users.
@@ -159,6 +160,8 @@ class HostRules(ABC):
         # The empty host would only appear in the message, which is not used.
         if self.unknown_member(Access(roles=access.roles), ""):
             access = replace(access, roles=None)
+        if self.unknown_member(Access(pass_through=access.pass_through), ""):
+            access = replace(access, pass_through=access.pass_through.updated({SSO_PROVIDER: None}))
         is_unknown = self.unknown_member(Access(users=access.users), "")
         return replace(access, users=None) if is_unknown else access
 

@@ -233,7 +233,9 @@ def dropped(
         # login may never have had an annotation.
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
-    is_implied = entry.login_by_default or access.roles or access.users
+    is_implied = (
+        entry.login_by_default or access.roles or access.users or access.pass_through.provider
+    )
     # Whether the entry proves that an annotation was there. For those not listed, such as a lock's,
     # it always does.
     surely_had = {SSO: entry.sso and not is_implied, BLOCK: False}

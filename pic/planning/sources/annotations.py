@@ -26,6 +26,7 @@ from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
     ACCESS_AS_CODE,
     HOLDS,
+    IMPLY_SSO,
     KEYS,
     LOOK_ALIKES,
     MEMBERS,
@@ -43,6 +44,7 @@ from pic.planning.sources.look_alikes import LookAlike
 __all__ = [
     "ACCESS_AS_CODE",
     "HOLDS",
+    "IMPLY_SSO",
     "KEYS",
     "LOOK_ALIKES",
     "MEMBERS",
@@ -390,11 +392,11 @@ class _Reader:
         )
 
     def login(self) -> bool:
-        """Say whether the source asks for `sso`, directly or by roles, users or a private host.
+        """Say whether the source asks for `sso`, directly or by an annotation that implies it.
 
-        `MEMBERS` are the annotations `sso-roles` and `sso-users`. Either requires a login, even if
-        its key is misspelt or `sso` is false. An unreadable `sso` requires one too, except beside a
-        password, a PIN or basic authentication.
+        `sso-roles`, `sso-users` and `sso-provider` each require a login, even if the key is
+        misspelt or `sso` is false. So does a private host. An unreadable `sso` requires one too,
+        except beside a password, a PIN or basic authentication.
         """
         has_lock = not self.values.keys().isdisjoint(SECRET_REFS.values())
         if has_lock and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
@@ -402,16 +404,16 @@ class _Reader:
             self.report("sso", "true or false")
             return False
         asked = self.protection("sso", "pic requires a login")
-        member_keys = [name for name in MEMBERS if name in self.values]
-        if member_keys and switch(self.values, "sso") is Switch.OFF:
-            allowed = f"true or absent when {member_keys[0]} is set"
+        implying = [name for name in IMPLY_SSO if name in self.values]
+        if implying and switch(self.values, "sso") is Switch.OFF:
+            allowed = f"true or absent when {implying[0]} is set"
             self.report("sso", allowed, "pic requires a login")
         is_private = (self.values.get(VISIBILITY) or "").strip().lower() == "private"
         return (
             asked
             or is_private
-            or bool(member_keys)
-            or any(alike.name in MEMBERS and _is_risky_typo(alike) for alike in self.look_alikes)
+            or bool(implying)
+            or any(alike.name in IMPLY_SSO and _is_risky_typo(alike) for alike in self.look_alikes)
         )
 
     def access(self, namespace: str, inherited: Access) -> Access:

@@ -134,6 +134,8 @@ NAMES = tuple(key.name for key in KEYS)
 
 # Those that name whom a login lets pass.
 MEMBERS = ("sso-roles", "sso-users")
+# Those that require a login even without `sso`.
+IMPLY_SSO = (*MEMBERS, "sso-provider")
 ACCESS_AS_CODE = tuple(key.name for key in _ACCESS_KEYS)
 # The annotation of each of `access.LOCKS`.
 SECRET_REFS = {
@@ -153,7 +155,7 @@ PASSING = {
     **SECRET_REFS,
     "private": VISIBILITY,
 }
-WHO_PASSES = tuple(PASSING.values())
+WHO_PASSES = (*PASSING.values(), "sso-provider")
 # Those that may take protection away from a host if they are misspelt, or a file has them twice.
 SENSITIVE = ("enabled", "sso", "block-access", *WHO_PASSES)
 _SENSITIVE_BY_SIMPLIFIED = {simplified(name): name for name in SENSITIVE}

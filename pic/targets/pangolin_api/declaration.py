@@ -25,7 +25,7 @@ from pic.planning.sources.locks import Secrets
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
-from pic.targets.pangolin_api import access, sites
+from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.host import renamed
@@ -176,6 +176,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
             f"host {host}: its {missing} is no longer in the organisation. Run pic again",
             kind=FailureClass.INVALID,
         )
+    parts = members.with_provider_id(spec.access, published, detail)
     return Wanted(
         host=host,
         nice_id=_nice_id(resource, host, rows, live),
@@ -185,7 +186,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
         sso=bool(http.sso),
         block=bool(http.block_access),
         enabled=spec.enabled is not False,
-        **access.wanted(spec.access, published.members, detail),
+        **access.wanted(parts, published.members, detail),
     )
 
 

@@ -1,11 +1,12 @@
-"""Checks the roles and users that Ingresses name against those of the organisation. No I/O."""
+"""Finds the roles, users and identity providers that Ingresses name, and their ids. No I/O."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import Access
 from pic.model.notices import Problem, Reason
-from pic.model.published import Members, Published
+from pic.model.pass_through import SSO_PROVIDER
+from pic.model.published import Detail, Members, Published
 from pic.planning.sources.access_values import ADMIN
 
 _UNKNOWN = "#"
@@ -86,3 +87,41 @@ def user_name(members: Members | None, identifier: str) -> str:
     users = members.users if members else ()
     names = (it.email.lower() or it.username for it in users if it.id == identifier)
     return next(names, f"{_UNKNOWN}{identifier}")
+
+
+def provider_problem(access: Access, published: Published | None, host: str) -> Problem | None:
+    """Return why pic cannot set the identity provider; None if it can, or if nothing says it."""
+    name = access.pass_through.provider
+    if not name or not published or published.providers is None or published.providers.get(name):
+        return None
+    if why := published.providers_unread:
+        message = f"sso-provider cannot be set, since pic cannot list the identity providers: {why}"
+        return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
+    why = "Pangolin has either no identity provider or several with that name"
+    message = _missing("sso-provider", name, why, sorted(published.providers))
+    return Problem(Reason.INVALID_ANNOTATION, message, host)
+
+
+def with_provider_name(access: Access, published: Published) -> Access:
+    """Return the access with the name of its provider, or with `#ID` if no name says which."""
+    number = access.pass_through.provider
+    if not number:
+        return access
+    names = (name for name, it in (published.providers or {}).items() if it == number)
+    return _with_provider(access, next(names, _UNKNOWN + number))
+
+
+def with_provider_id(access: Access, published: Published, live: Detail | None) -> Access:
+    """Return the access with the id of its provider.
+
+    Only a held host can have a name without an id. It keeps the provider that it has.
+    """
+    name = access.pass_through.provider
+    if not name:
+        return access
+    present = live.access.pass_through.provider if live else None
+    return _with_provider(access, (published.providers or {}).get(name) or present)
+
+
+def _with_provider(access: Access, provider: str | None) -> Access:
+    return replace(access, pass_through=access.pass_through.updated({SSO_PROVIDER: provider}))

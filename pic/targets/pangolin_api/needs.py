@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model.access import NAMES
+from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
 from pic.planning.ownership.memory import Memory, matches_settings
@@ -35,6 +36,7 @@ class Needs:
         response_headers: Whether Pangolin can set them.
         names: The private resources if the key may list them, since a new host may meet one.
         locks: The names in `access.LOCKS` that are in use.
+        providers: The identity providers, since one is named.
     """
 
     members: bool = False
@@ -42,6 +44,7 @@ class Needs:
     response_headers: bool = False
     locks: frozenset[str] = frozenset()
     names: bool = False
+    providers: bool = False
 
 
 NOTHING = Needs()
@@ -73,6 +76,7 @@ def of(raw: RawSnapshot) -> Needs:
         any(it.get(_VISIBILITY, "public") != "public" for it in written) or remembers("private"),
         any(it.get("responseHeaderModifier") for it in _filters(raw)),
         frozenset(it for it, name in _LOCKS.items() if PREFIX + name in keys or remembers(it)),
+        providers=f"{PREFIX}sso-provider" in keys,
     )
 
 
@@ -100,7 +104,11 @@ def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     names = False
     if not published.private_asked and not published.private_refused:
         names = _may_meet_private_resource(snapshot, plan, memory)
-    return Needs(members, private, headers, names=names)
+    # A host that only loses its provider counts too, so that the plan can name the old one.
+    providers = published.providers is None and any(
+        SSO_PROVIDER in it.spec.access.pass_through for it in plan.resources
+    )
+    return Needs(members, private, headers, names=names, providers=providers)
 
 
 def _names_members(snapshot: Snapshot, plan: Plan) -> bool:

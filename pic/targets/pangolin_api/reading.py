@@ -78,6 +78,12 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
     """
     if needs.members:
         published = replace(published, members=members(reader))
+    if needs.providers:
+        try:
+            published = replace(published, providers=reader.providers())
+        except PangolinError as error:
+            # Only the hosts that name a provider have to wait.
+            published = replace(published, providers={}, providers_unread=str(error))
     if needs.response_headers:
         # A dialect that pic remembers has only its word.
         said = reader.dialect if reader.dialect.update else dialect(reader.connection)

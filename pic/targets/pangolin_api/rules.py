@@ -207,13 +207,14 @@ class ApiRules(HostRules):
         )
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
-        """Return which role or user the organisation does not have, or that pic cannot tell."""
+        """Return which role, user or identity provider does not exist, or that pic cannot tell."""
         if access.private and (why := self._snapshot.private_unread):
             message = (
                 f"{host} cannot be private, since pic cannot list the private resources: {why}"
             )
             return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
-        return members.problem(access, self._published, host)
+        problem = members.problem(access, self._published, host)
+        return problem or members.provider_problem(access, self._published, host)
 
     def canonical(self, access: Access) -> Access:
         """Return the same with the names that Pangolin's answers have."""

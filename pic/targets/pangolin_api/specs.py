@@ -12,7 +12,7 @@ from pic.model.plan import HttpConfig, Spec
 from pic.model.policy import AccessPolicy, Part
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
-from pic.targets.pangolin_api import sites
+from pic.targets.pangolin_api import members, sites
 from pic.targets.pangolin_api.client import naming, policies
 
 _HTTP = "http"
@@ -101,7 +101,8 @@ def _read_policy(published: Published, row: PublicResource) -> AccessPolicy | No
 
 def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
     """Return what was read, and what pic has set where Pangolin does not show it."""
-    access, unread = detail.access, (published.members or Members()).unread
+    access = members.with_provider_name(detail.access, published)
+    unread = (published.members or Members()).unread
     if detail.policy:
         return access
     if detail.hides_users and access.users is not None:

@@ -6,7 +6,7 @@ from pic.backend.state import StateResource
 from pic.model.backends import Backend
 from pic.model.plan import HttpConfig, Resource, Spec
 from pic.model.published import Published
-from pic.targets.pangolin_api import access, sites
+from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
 
@@ -33,6 +33,7 @@ def _outline(wanted: Wanted) -> Spec:
 def _spec(wanted: Wanted, published: Published) -> Spec:
     placed = ((it.site, _as_planned(wanted, it)) for it in wanted.targets)
     tunnel, targets = sites.folded(published, placed)
+    parts = members.with_provider_name(access.of_wanted(wanted, published.members), published)
     return Spec(
         enabled=wanted.enabled,
         name=wanted.host,
@@ -40,7 +41,7 @@ def _spec(wanted: Wanted, published: Published) -> Spec:
         http=HttpConfig(sso=wanted.sso, block_access=wanted.block),
         targets=targets,
         # What that deployment ended is no longer pic's, and so is not read.
-        access=access.of_wanted(wanted, published.members).in_force,
+        access=parts.in_force,
     )
 
 

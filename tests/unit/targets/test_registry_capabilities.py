@@ -7,11 +7,13 @@ import pytest
 from dev import capabilities
 from dev.capabilities import COLUMNS, FEATURES, YES, Feature
 from pic.model.operators import OPERATORS
-from pic.model.pass_through import OPTIONS
+from pic.model.pass_through import OPTIONS, SSO_PROVIDER
 from pic.planning.sources import annotations
 from tests.support.wording import says
 
-PASSED_ON = [it for it in FEATURES if any(option.annotation in it.options for option in OPTIONS)]
+# A provider needs a login, which not every operator has. So it has a row in the table.
+PLAIN = [it.annotation for it in OPTIONS if it is not SSO_PROVIDER]
+PASSED_ON = [it for it in FEATURES if any(name in it.options for name in PLAIN)]
 
 
 def outcomes(feature: Feature) -> list[str]:
@@ -47,7 +49,7 @@ def test_a_target_that_lacks_a_feature_says_why(feature: Feature) -> None:
         assert outcome == YES or re.fullmatch(r"(refused|warned) \(`\w+`(, `\w+`)*\)", outcome)
 
 
-@pytest.mark.parametrize("name", annotations.ACCESS_AS_CODE)
+@pytest.mark.parametrize("name", [it for it in annotations.ACCESS_AS_CODE if it != "sso-provider"])
 def test_only_pangolin_itself_knows_access_as_code(name: str) -> None:
     [feature] = [it for it in FEATURES if it.name == capabilities.title(name)]
     word = "refused (`ProtectionUnsupported`)" if name in annotations.WHO_PASSES else None

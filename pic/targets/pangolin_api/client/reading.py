@@ -14,7 +14,7 @@ from urllib.parse import quote
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model.access import Asked
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
@@ -118,6 +118,15 @@ class Reader:
     def users(self) -> tuple[User, ...]:
         """Return every user."""
         return self._members("users", "listUsers", parse.user)
+
+    def providers(self) -> dict[str, str]:
+        """Return the id of each identity provider by its name; an empty id if several have it."""
+        ids: dict[str, str] = {}
+        for row in self._offsets("/idp", "idps", "listIdps", dict):
+            # An annotation cannot begin or end with a space.
+            name = text(row.get("name")).strip()
+            ids[name] = "" if name in ids else text(row.get("idpId"))
+        return ids
 
     def resources(self, search: str = "") -> tuple[PublicResource, ...]:
         """Return every resource, ours or not, by a request for each 1,000.

@@ -21,6 +21,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import header_rows
 from pic.model.backends import Backend
+from pic.model.pass_through import SSO_PROVIDER
 from pic.targets.pangolin_api.client import locks, naming, parse, rules, targets
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -68,6 +69,8 @@ class Steps:
         closes: Whether `tighten` changes who may pass; `loosen` always does.
         is_blocked: Whether the proxy must have the block before `loosen` is sent.
         reopen: Lifts that block, once all else is in force.
+        provider: Sets the identity provider, alone and last. If the provider has been deleted,
+            Pangolin drops the whole request, also a login or a block in it.
     """
 
     tighten: tuple[WriteStep, ...] = ()
@@ -78,11 +81,12 @@ class Steps:
     closes: bool = False
     is_blocked: bool = False
     reopen: tuple[WriteStep, ...] = ()
+    provider: tuple[WriteStep, ...] = ()
 
     @property
     def all(self) -> tuple[WriteStep, ...]:
         """All requests in their order."""
-        return (*self.tighten, *self.new, *self.old, *self.loosen, *self.reopen)
+        return (*self.tighten, *self.new, *self.old, *self.loosen, *self.reopen, *self.provider)
 
 
 def problems(wanted: Wanted) -> tuple[str, ...]:
@@ -145,6 +149,7 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     moves = bool(change.creates or change.updates or change.deletes)
     access = _Access(live, wanted, moves=moves)
     neutral, reopen = _neutral(live, wanted, dialect), _update({})
+    neutral.pop(SSO_PROVIDER.field, None)
     if access.needs_block and not wanted.block:
         access = _Access(live, replace(wanted, block=True), moves=moves)
         reopen = _update({BLOCK: False, "name": wanted.host})
@@ -171,6 +176,7 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         closes,
         access.needs_block,
         tuple(reopen),
+        tuple(_provider(live, wanted)),
     )
 
 
@@ -258,6 +264,14 @@ def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
         place = {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
         changed |= {"proxyPort": wanted.port.number} if wanted.port else place
     return changed
+
+
+def _provider(live: Live, wanted: Wanted) -> list[WriteStep]:
+    """Return the request that changes the identity provider; none if that stays."""
+    number = wanted.pass_through.get(SSO_PROVIDER)
+    if number is None:
+        return []
+    return _update(_changed(live, {SSO_PROVIDER.field: int(number) if number else None}))
 
 
 def _is_suspended(live: Live) -> bool:

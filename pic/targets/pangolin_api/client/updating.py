@@ -201,6 +201,14 @@ class ResourceUpdate:
             self._move(change)
         self._open(change.loosen, wanted)
         self._open(change.reopen, self._own())
+        try:
+            self._steps(change.provider)
+        except RejectedError as error:
+            raise PangolinError(
+                f"{error}. The host is protected as you asked, and only its sso-provider is not"
+                " set. Check that the identity provider still exists",
+                kind=error.kind,
+            ) from error
 
     def _open(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
         if part:

@@ -15,6 +15,7 @@ from pic.targets.pangolin_api import live, reading
 from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.host_reading import ApiHostReader
+from pic.targets.pangolin_api.needs import Needs
 
 Row = TypeVar("Row")
 # How many resources are read between two lines of progress.
@@ -90,4 +91,5 @@ def read(
         private_asked=True,
         response_headers=reader.dialect.response_headers,
     )
+    published = reading.with_needs(reader, published, Needs(providers=True))
     return Organisation(published, hosts, {**unread, **members.unread})

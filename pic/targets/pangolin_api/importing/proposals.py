@@ -19,6 +19,7 @@ from pic.model.ingress import ParentRef, Service
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource
 from pic.model.policy import lets_everyone_in
+from pic.model.published import BY_ID
 from pic.planning.hosts.gateway.attachment import entry_for
 from pic.planning.hosts.proxies.proxy_service import unreserved
 from pic.planning.sources import selection
@@ -126,7 +127,12 @@ def _of_host(live: LiveResource) -> Values:
     # In an annotation, a rule that lets everyone in would look intended.
     if not lets_everyone_in(policy.rules):
         values["rules"] = "".join(f"- {_item(str(it))}\n" for it in policy.rules)
-    return values | {it.annotation: value for it, value in live.spec.access.pass_through.items()}
+    options = live.spec.access.pass_through
+    values |= {it.annotation: value for it, value in options.items()}
+    # The annotation would turn on the login, and it takes only a name.
+    if not policy.sso or options.provider.startswith(BY_ID):
+        values["sso-provider"] = None
+    return values
 
 
 def _opting_in(

@@ -40,6 +40,7 @@ ON_THE_SERVER: Mapping[str, tuple[str, Mapping[str, object]]] = {
         it.annotation: (it.type.example, {it.field: it.type.python(it.type.example)})
         for it in OPTIONS
     },
+    "sso-provider": ("Keycloak", {"skipToIdpId": 1, "sso": True}),
     "health-check-path": ("/up", {"hcPath": "/up", "hcEnabled": True, "hcPort": 80}),
     "health-check-interval": ("30s", {"hcInterval": 30, "hcEnabled": True}),
     "health-check-port": ("8080", {"hcPort": 8080, "hcEnabled": True, "hcPath": "/"}),
@@ -61,6 +62,7 @@ def publisher(tmp_path: Path, version: Version | None) -> Iterator[Publisher]:
     with publishing(tmp_path, version) as publisher:
         server = publisher.server
         server.store.user("home", "ann@example.com")
+        server.store.provider("Keycloak")
         for name in ("Devs", "Ops"):
             server.store.role("home", name)
         server.watch = lambda _: server.report_health("healthy")
@@ -166,7 +168,7 @@ def test_each_annotation_is_refused_or_told_where_an_operator_is_the_target(name
     planned = plan(world)
 
     reasons = {notice.reason: notice.message for notice in planned.notices}
-    if name in annotations.WHO_PASSES:
+    if name in annotations.WHO_PASSES and name != "sso-provider":
         assert planned.resources == ()
         assert name in reasons[Reason.PROTECTION_UNSUPPORTED]
     else:
@@ -174,6 +176,7 @@ def test_each_annotation_is_refused_or_told_where_an_operator_is_the_target(name
         assert resource.spec.access.in_force == type(resource.spec.access)()
         assert (resource.spec.targets[0].health, resource.spec.targets[0].rewrite) == (None, None)
         assert name in reasons[Reason.TARGET_CANNOT]
+        assert resource.spec.http.sso == (name == "sso-provider")
 
 
 def test_every_annotation_of_access_as_code_is_in_these_tests() -> None:

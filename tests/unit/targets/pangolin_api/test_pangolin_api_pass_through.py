@@ -9,13 +9,16 @@ import pytest
 from pic.core.json_values import Raw
 from pic.model import access, serialise
 from pic.model.notices import Reason
-from pic.model.pass_through import OPTIONS, Option
+from pic.model.pass_through import OPTIONS, SSO_PROVIDER, Option
 from pic.model.resource_id import ResourceId
 from pic.planning.sources.keys import PREFIX
 from pic.report.policies import admission
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
+
+# Pangolin has an id for the name of a provider, so test_members_providers.py follows that one.
+PLAIN = [it for it in OPTIONS if it is not SSO_PROVIDER]
 
 
 class Stack:
@@ -76,7 +79,7 @@ def stack(tmp_path: Path) -> Iterator[Stack]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("option", OPTIONS, ids=lambda option: option.annotation)
+@pytest.mark.parametrize("option", PLAIN, ids=lambda option: option.annotation)
 def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, option: Option) -> None:
     value, empty = option.type.python(option.type.example), option.type.python()
     unset, path = option.type.to_pangolin(empty), f"spec.access.{option.key}"

@@ -22,3 +22,12 @@ def test_annotations_for_pi_hole_on_a_gateway_get_a_notice():
 
     notices = [it for it in world.plan.notices if it.reason == "UnknownAnnotation"]
     assert says(sentences(notices), "pihole.io/target-ip")
+
+
+def test_a_route_that_cannot_have_the_provider_of_its_gateway_still_has_the_login():
+    world = World()
+
+    world.see(annotated(gateway(), sso_provider="Keycloak"), annotated(route(), sso="false"))
+
+    [planned] = world.plan.resources
+    assert (planned.spec.http.sso, planned.spec.access.pass_through.provider) == (True, "")
