@@ -46,12 +46,11 @@ def merged(claims: Sequence[Claim]) -> Access:
     access = [claim.options.access for claim in claims]
     if all(it is NO_ACCESS for it in access):
         return NO_ACCESS
-    rules = _merged_rules([it.rules for it in access if it.rules is not None])
     return Access(
         _intersection(_requested(claims, "roles")),
         _intersection(_requested(claims, "users")),
         _intersection(_requested(claims, "emails")),
-        rules and _behind_login(rules, claims),
+        _rules(claims),
         OptionValues(
             {option: next(iter(_option_values(claims, option)), None) for option in OPTIONS}
         ),
@@ -136,6 +135,29 @@ def _has_login_without(options: IngressOptions, part: str) -> bool:
     return options.sso or has_other_login(options)
 
 
+def _rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None:
+    """Return the rules of a host: the denials of its Gateways, and then those of its sources."""
+    denials = [rule for it in claims for rule in it.ingress.denials]
+    claims = _without_denials(claims)
+    lists = [it.options.access.rules for it in claims]
+    rules = _merged_rules([it for it in lists if it is not None])
+    if rules is None and not denials:
+        return None
+    return tuple(dict.fromkeys((*denials, *_behind_login(rules or (), claims))))
+
+
+def _without_denials(claims: Sequence[Claim]) -> list[Claim]:
+    """Return claims with only their own rules. A Gateway's denials give a route no say in those."""
+    stripped = []
+    for claim in claims:
+        options, denials = claim.options, claim.ingress.denials
+        if denials:
+            own = tuple(it for it in options.access.rules or () if it not in denials)
+            options = replace(options, access=replace(options.access, rules=own or None))
+        stripped.append(replace(claim, options=options))
+    return stripped
+
+
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
     """Return the rules, changed so that they do not skip a login that another source asks for.
 
@@ -190,8 +212,9 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     ):
         if len(values) > 1:
             yield name, outcome
+    own_claims = _without_denials(claims)
     for part, (name, outcome) in _ANNOTATION_AND_OUTCOME.items():
-        if _disagree(claims, part):
+        if _disagree(own_claims, part):
             yield name, outcome
     for option in OPTIONS:
         if len(set(_option_values(claims, option))) > 1:

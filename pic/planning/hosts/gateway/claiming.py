@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access import DENY, NO_ACCESS, Access, AccessRule
 from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Misplaced, Notice, Problem, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
@@ -57,7 +57,9 @@ def gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
 def route_options(route: Ingress, inherited: IngressOptions, settings: Settings) -> IngressOptions:
     """Return what the annotations of a route ask for, combined with those of its Gateway.
 
-    A route can override a default, but it cannot let anyone in whom its Gateway keeps out.
+    A route can override a default, but it cannot let anyone in whom its Gateway keeps out. If the
+    Gateway's rules only deny, they go first, and the route keeps its own behind them. If the
+    Gateway also has a login, the merge turns each `allow` of the route into `pass`.
 
     Args:
         route: The route, with the Gateway's defaults among its annotations.
@@ -68,6 +70,10 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
     # There is nothing to inherit.
     if inherited is annotations.NO_OPTIONS:
         return own
+    if denials := _denials(inherited):
+        route = replace(route, denials=denials)
+        rules = tuple(dict.fromkeys((*denials, *(own.access.rules or ()))))
+        own = replace(own, access=replace(own.access, rules=rules))
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
         own,
@@ -85,6 +91,12 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
     )
     conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if stricter != own else []
     return replace(stricter, problems=(*own.problems, *inherited.problems, *conflict))
+
+
+def _denials(gateway: IngressOptions) -> tuple[AccessRule, ...]:
+    """Return the rules of a Gateway if they only deny; otherwise none."""
+    rules = gateway.access.rules or ()
+    return rules if all(it.action == DENY for it in rules) else ()
 
 
 def with_gateway_protections(
@@ -322,6 +334,7 @@ class RouteClaims:
             route.source,
             annotations={**inherited, **self._annotations(route.source, listener)},
             rules=tuple(Rule(host, paths) for host in by_host),
+            denials=_denials(gateway_options),
         )
         options, errors = route_options(source, gateway_options, self._settings), {}
         if gateway_settings.target is GatewayTarget.ROUTES:
