@@ -136,9 +136,10 @@ def _rewrite(target: Backend, match: PathMatch) -> str:
 
     The dashboard and pic spell the replacement of a prefix differently, and get the same words.
     """
-    new = target.rewrite
-    if not (new and target.rewrite_type):
+    if not target.rewrite_type:
         return ""
+    # A prefix is stripped without a replacement too.
+    new = target.rewrite or "/"
     if match.kind is MatchKind.ELEMENTS:
         keeps_rest = new == "/" or new.endswith("$1")
     else:

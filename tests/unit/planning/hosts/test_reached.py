@@ -60,6 +60,10 @@ LONG = "/a-path-that-is-longer-than-the-name-of-a-router/"
         ([live("api", priority=200), live(priority=50)], [asked()]),
         ([live(path="/api", **STRIPS)], [asked("/api", rewrite=Rewrite("/", "prefix"))]),
         (
+            [live(path="/api", rewrite_type="stripPrefix")],
+            [asked("/api", rewrite=Rewrite("/", "stripPrefix"))],
+        ),
+        (
             [live(path="/api", rewrite="/v1", rewrite_type="prefix")],
             [asked("/api", rewrite=Rewrite("/v1", "prefix"))],
         ),
