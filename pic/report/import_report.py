@@ -105,14 +105,20 @@ def verdict(found: Import) -> str:
     """Return the first line of the report."""
     counts = Counter(word for it in found.resources for word in (*it.flaws, it.outcome))
     parts = [f"{counts[word]} {counted}" for word, (_, counted) in _WORDS.items() if counts[word]]
+    if partly := sum(bool(it.access["unread"]) for it in found.resources):
+        parts.append(f"{partly} with parts not read")
     parts += [f"{part} not read" for part in found.unread]
     count = len(found.resources)
     return f"{count} resource{'' if count == 1 else 's'}: {', '.join(parts)}".removesuffix(": ")
 
 
+def _head(found: Import) -> list[str]:
+    return [verdict(found), *(f"{part} not read: {why}" for part, why in found.unread.items())]
+
+
 def render_text(found: Import) -> str:
     """Return the verdict and all resources, those with a flaw first."""
-    lines = [verdict(found), *(f"{part} not read: {why}" for part, why in found.unread.items())]
+    lines = _head(found)
     if "cluster" not in found.unread:
         lines.append(
             f"Sites that pic takes to end in this cluster: {', '.join(found.sites) or 'none'}."
@@ -158,7 +164,7 @@ def next_steps(found: Import, flags: Sequence[str], stack: str) -> list[str]:
 
     `flags` are those that repeat the import, and `stack` is the one that the user has named.
     """
-    if not found.manifests:
+    if not found.settings:
         return []
     named = f"--stack {stack}" if stack else ""
     lines = [
@@ -171,11 +177,11 @@ def next_steps(found: Import, flags: Sequence[str], stack: str) -> list[str]:
     if found.further_hosts:
         lines.append(f"  - The cluster asks for new hosts too: {', '.join(found.further_hosts)}.")
     settings = [f"    --config {shlex.quote(f'{key}={it}')}" for key, it in found.settings.items()]
+    lines += ["", "To move them, run:"]
+    if found.manifests:
+        again = wording.command("import", shlex.join([*flags, "--output", "yaml"]))
+        lines += [f"  {again} > {FILE}", f"  kubectl apply --server-side -f {FILE}"]
     lines += [
-        "",
-        "To move them, run:",
-        f"  {wording.command('import', shlex.join([*flags, '--output', 'yaml']))} > {FILE}",
-        f"  kubectl apply --server-side -f {FILE}",
         *(f"{it} \\" for it in (f"  {wording.command('init', named)}", *settings[:-1])),
         settings[-1],
         f"  {wording.command('up')} {named}".rstrip(),
@@ -213,4 +219,5 @@ _Dumper.add_representer(str, _Dumper.represent_str)
 def render_yaml(found: Import, steps: Sequence[str]) -> str:
     """Return the manifests, with the verdict and the next steps as comments."""
     manifests = yaml.dump_all(found.manifests, Dumper=_Dumper, sort_keys=False)
-    return "\n".join([f"# {verdict(found)}", manifests, *(f"# {it}".rstrip() for it in steps)])
+    head, end = ([f"# {visible(it)}".rstrip() for it in lines] for lines in (_head(found), steps))
+    return "\n".join([*head, manifests, *end])

@@ -11,7 +11,7 @@ from dataclasses import field, replace
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core import wording
-from pic.core.errors import ClusterError
+from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
 from pic.model.plan import Resource, Snapshot
 from pic.model.published import PublicResource
@@ -130,7 +130,9 @@ class _Proof:
             entries.check_movable(self._org, row, entry, self._settings)
             proposal = proposals.propose(self._org.live(row), destination, self._settings)
             self._objects.check_printable(proposal)
-        except CannotMoveError as error:
+            # Pangolin has hosts that no setting can name, such as wildcards.
+            self._request.settings(needed_settings.of([proposal], self._settings, ()))
+        except (CannotMoveError, SettingsError) as error:
             self._entries[row.id] = replace(entry, reason=str(error))
         else:
             self._proposals[row.id] = proposal

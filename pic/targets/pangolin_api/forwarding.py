@@ -134,8 +134,7 @@ def _of_target(
     check = f"the health check of {live.ip}:{live.port}"
     if live.health and planned is None and is_checked:
         yield f"{check} (the new check lacks its timeout, headers and thresholds)", False
+    elif live.health and planned and planned.health not in (None, CHECK_OFF):
+        yield f"any timeout, headers and thresholds of {check}", True
     elif live.health:
-        yield check, planned is not None and planned.health != CHECK_OFF
-    new = planned and (planned.rewrite, planned.rewrite_type)
-    if live.rewrite_type and new == (live.rewrite, live.rewrite_type):
-        yield f"the rewrite of {live.path}", True
+        yield check, planned is not None and planned.health is None

@@ -54,6 +54,9 @@ class Trial:
             )
         differences = [*_of_access(live.policy, planned), *self._of_reach(live, planned)]
         differences += [f"it loses {it}" for it in planned.losses]
+        for option, value in planned.spec.access.pass_through.items():
+            if (old := live.spec.access.pass_through.get(option)) and old != value:
+                differences.append(f"{option.title} changes from {old} to {value}")
         kept, _ = forwarding.fates(self._published, live.pangolin_id, planned)
         return replace(
             entry,
@@ -89,9 +92,10 @@ def _of_access(before: AccessPolicy, planned: Resource) -> Iterator[str]:
         yield "it is blocked instead of disabled, so visitors get 401"
     if opening := widenings(before, after):
         raise CannotMoveError(f"more visitors would get in: {', '.join(map(str, opening))}")
-    if closing := widenings(after, before):
+    if widenings(after, before):
         raise CannotMoveError(
-            f"fewer visitors would get in, for want of: {', '.join(map(str, closing))}"
+            "fewer visitors would get in, because the annotations of another host, its Gateway or"
+            " its namespace would apply too"
         )
 
 

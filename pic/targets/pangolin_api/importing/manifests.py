@@ -28,7 +28,7 @@ class Objects:
     def manifests(self, edits: Iterable[Edit]) -> dict[Ref, Raw]:
         """Return one manifest for each edited object, for `kubectl apply --server-side`."""
         found: dict[Ref, Raw] = {}
-        for about, annotations, spec, _ in edits:
+        for about, annotations, spec, _ in filter(self._is_new, edits):
             base = found.get(about) or self._base(about, spec)
             before = {**_annotations(self._bodies.get(about)), **_annotations(base)}
             merged = {**_annotations(base), **annotations}
@@ -38,6 +38,11 @@ class Objects:
                 merged[key] = ", ".join(dict.fromkeys(ports))
             found[about] = _annotated(base, merged)
         return found
+
+    def _is_new(self, edit: Edit) -> bool:
+        """Say whether the cluster lacks an edit. A user may have made it by hand, or in git."""
+        has = _annotations(self._bodies.get(edit.about))
+        return bool(edit.spec) or not edit.annotations.items() <= has.items()
 
     def _base(self, about: Ref, spec: Raw | None) -> Raw:
         """Return a manifest without the new annotations. `spec` is that of a new Ingress.
@@ -61,12 +66,13 @@ class Objects:
 
     def check_printable(self, proposal: ProposedMove) -> None:
         """Raise a `CannotMoveError` if a manifest of a proposal may have the value of a header."""
-        for edit in (it for it in proposal.edits if not it.spec):
+        for edit in (it for it in proposal.edits if self._is_new(it) and not it.spec):
             base = self._base(edit.about, None)
             if _HEADERS.search(json.dumps([*_annotations(base), base.get("spec")])):
                 raise CannotMoveError(
                     f"the manifest of {edit.about.title} would show its headers, which may be"
-                    f" secret. Add these annotations yourself: {json.dumps(edit.annotations)}"
+                    " secret. Add these annotations, and import again:"
+                    f" {json.dumps(edit.annotations)}"
                 )
 
     def applied(self, raw: RawSnapshot, edits: Iterable[Edit]) -> RawSnapshot:
