@@ -28,6 +28,7 @@ RUNNING = {
     "help": "limits",
     "completion bash": "destroy",
     "comment --help": "usage",
+    "import --help": "PANGOLIN_API_KEY",
     "site --help": "newt",
     "acknowledge --help": "DIGEST",
     f"plan {OFFLINE}": "shop.example.com",

@@ -1,0 +1,62 @@
+"""Tests what an import says that a move would change, and which changes it never proposes."""
+
+import pytest
+
+from tests.support.homelab import CONTROLLER, WEB
+from tests.support.wording import says
+
+CHECK = {"hcEnabled": True, "hcHostname": WEB["ip"], "hcPort": 80, "hcInterval": 30}
+HTTP_CHECK = CHECK | {"hcMode": "http", "hcScheme": "http", "hcPath": "/up", "hcMethod": "GET"}
+API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
+
+
+@pytest.mark.parametrize(
+    ("targets", "parts", "fact"),
+    [
+        ([WEB], {"enabled": False}, "401"),
+        ([WEB, WEB | API], {}, "/apix"),
+        ([WEB, WEB | API | {"rewritePathType": "stripPrefix"}], {}, "/apix"),
+        ([WEB, WEB | {"port": 81, "enabled": False}], {}, "disabled target"),
+        ([WEB | HTTP_CHECK | {"ip": "web.red"}], {}, "timeout"),
+        ([CONTROLLER], {"columns": {"tlsServerName": "inner.example.org"}}, "inner.example.org"),
+    ],
+    ids=["disabled", "prefix", "stripped prefix", "disabled target", "check", "server name"],
+)
+def test_a_difference_is_named(lab, targets, parts, fact):
+    lab.ingress("red/a", "a")
+    lab.resource("a", *targets, **parts)
+
+    entry = lab.proposed()["a"]
+
+    assert entry["outcome"] == "differs", entry["reason"]
+    assert says(entry["differences"], fact)
+
+
+@pytest.mark.parametrize(
+    ("targets", "fact"),
+    [
+        ([CONTROLLER | {"path": "/hook", "pathMatchType": "prefix"}], "/ to web.red:80"),
+        ([WEB | API | {"path": "/api/"}], "/api to web.red:81"),
+        ([WEB, WEB | {"port": 81}], "/ to web.red:81"),
+        ([WEB | {"method": "h2c"}], "protocol"),
+    ],
+    ids=["a part of a proxy", "a slash", "two backends", "h2c"],
+)
+def test_a_move_that_changes_where_requests_go_is_not_proposed(lab, targets, fact):
+    lab.ingress("red/a", "a")
+    lab.resource("a", *targets)
+
+    report = lab.proposed()
+
+    assert (report["a"]["outcome"], report.document["manifests"]) == ("stays", [])
+    assert says(report["a"]["reason"], fact)
+
+
+def test_what_annotations_describe_is_not_said_to_stay_in_the_dashboard(lab):
+    rewrite = {"pathMatchType": "exact", "rewritePathType": "exact", "rewritePath": "/new"}
+    lab.resource("a", WEB | HTTP_CHECK, WEB | API | rewrite, columns={"stickySession": True})
+
+    entry = lab.proposed()["a"]
+
+    assert entry["outcome"] == "equal", entry
+    assert says(entry["inDashboard"], "timeout")
