@@ -96,7 +96,7 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
     # A host gets an error if its Gateway or ingress controller cannot serve all of it.
     for planner in optional_planners(request.settings):
         won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
-    if request.settings.has_proxies:
+    if request.settings.has_proxies and request.checks_proxies:
         from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))

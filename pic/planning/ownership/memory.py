@@ -660,6 +660,7 @@ class PlanRequest:
             `<project>.<stack>`.
         memory: What pic remembers of its hosts, and so which live objects are ours.
         protects_only: Whether the run is refused, so that it may only add blocks and first logins.
+        checks_proxies: Whether the filters of a proxy can refuse or block a host.
     """
 
     snapshot: Snapshot
@@ -667,3 +668,4 @@ class PlanRequest:
     stack: str
     memory: Memory
     protects_only: bool = False
+    checks_proxies: bool = True

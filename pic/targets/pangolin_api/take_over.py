@@ -42,7 +42,9 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
 
     def planned(*lives: LiveResource) -> Iterator[Resource]:
         trial = replace(snapshot, live=(*rest, *lives))
-        request = PlanRequest(trial, settings, memory.ownership.stack, memory)
+        # What a proxy's filters mean for a host depends on the login that its resource keeps.
+        stack = memory.ownership.stack
+        request = PlanRequest(trial, settings, stack, memory, checks_proxies=bool(lives))
         answers = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
         desired = desired_hosts(request, answers, NoticeLog())
         # The real plan stops at the conflict, so only a trial finds what else is in the way.

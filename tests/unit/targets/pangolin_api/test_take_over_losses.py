@@ -110,12 +110,39 @@ def test_a_first_list_of_rules_after_the_take_over_names_the_loss_too(stack):
     assert losses(stack) == ["the disabled rule deny path /old"]
 
 
-def test_a_refused_take_over_shows_its_cause(stack):
-    made = HandMade.of(stack.server, "a")
-    login = {"user": "visitor", "password": "made by hand", "extendedCompatibility": True}
-    made.send("POST", "/header-auth", **login)
+def behind_an_allow_list(stack, *, has_login, rule=None):
+    """Make a resource that leads to the controller, whose route admits only local addresses."""
+    proxy = {"ip": "traefik.edge.svc", "port": 443, "method": "https"}
+    made = HandMade.of(stack.server, "a", [proxy], applyRules=bool(rule))
+    if has_login:
+        login = {"user": "visitor", "password": "made by hand", "extendedCompatibility": True}
+        made.send("POST", "/header-auth", **login)
+    if rule:
+        made.send("PUT", "/rule", **rule)
     stack.middleware("lan", ipAllowList={"sourceRange": ["10.0.0.0/8"]})
     stack.exposed(theirs={MIDDLEWARES: "red-lan@kubernetescrd"})
+    return made
+
+
+def test_a_login_that_the_resource_keeps_lets_it_move_despite_an_allow_list(stack):
+    made = behind_an_allow_list(stack, has_login=True)
+
+    assert stack.up() == 0
+
+    assert made.row().nice_id.startswith("pic-")
+    assert stack.server.reach(HOST) == "login"
+
+
+def test_a_login_that_a_rule_skips_does_not_make_up_for_an_allow_list(stack):
+    made = behind_an_allow_list(stack, has_login=True, rule={**RULE, "action": "ACCEPT"})
+
+    stack.up()
+
+    assert made.row().nice_id == made.nice_id
+
+
+def test_a_refused_take_over_shows_its_cause(stack):
+    behind_an_allow_list(stack, has_login=False)
 
     explained = stack.pic("explain", HOST).out
 
