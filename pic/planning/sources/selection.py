@@ -395,8 +395,8 @@ def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | N
         return None
     patterns = settings.host_policy.get(namespace, ())
     # `*` also matches dots: *.example.com covers every depth below example.com, but not example.com
-    # itself.
-    if any(fnmatchcase(host, pattern) for pattern in patterns):
+    # itself. A long policy mostly lists whole names, which need no matching.
+    if host in patterns or any(fnmatchcase(host, pattern) for pattern in patterns):
         return None
     message = (
         f"{host} is not allowed in namespace {namespace}, where {wording.setting('hostPolicy')}"

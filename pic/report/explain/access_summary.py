@@ -3,8 +3,8 @@
 It follows Pangolin's own order: switch, block, rules, and then any one login method.
 """
 
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import field, replace
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
@@ -40,6 +40,10 @@ class AccessMethods:
     own: AccessPolicy
     now: str = ""
     virtual_host: "VirtualHost | None" = None
+    _knowledge: Mapping[Part, Knowledge] = field(init=False, compare=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "_knowledge", readings.of_access(self.live))
 
     @classmethod
     def of(cls, explained: "Explanation") -> "AccessMethods | None":
@@ -63,7 +67,7 @@ class AccessMethods:
 
     def _parts(self, basis: Basis) -> dict[str, Knowledge]:
         """Return the parts that pic knows in one way, by words such as `share links`."""
-        parts = readings.of_access(self.live).items()
+        parts = self._knowledge.items()
         return {_WORDS.get(part, part.value): it for part, it in parts if it.basis is basis}
 
     @property

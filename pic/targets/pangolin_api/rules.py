@@ -4,8 +4,10 @@ An Ingress names a site by its niceId, or else by its name. Pangolin would take 
 domain of any organisation, so only those count that the organisation itself lists. No I/O.
 """
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import cached_property
 
 from pic.core import wording
 from pic.core.remedies import CreateSite
@@ -16,6 +18,7 @@ from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
+from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.targets.pangolin_api import members
@@ -189,15 +192,15 @@ class ApiRules(HostRules):
             f" {name}{also}"
         )
 
+    @cached_property
+    def _hindrances(self) -> Mapping[ResourceId, str]:
+        return hindrances(self._snapshot)
+
     def _of_stranger(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
-        rows = (self._published or Published()).resources
         noun = "port" if other.port else "host"
-        is_hindered = any(
-            hindrance(it, self._snapshot) for it in rows if it.id == other.pangolin_id
-        )
         # pic takes a resource over only for a public host.
-        if is_hindered or applicant.is_private:
+        if other.pangolin_id in self._hindrances or applicant.is_private:
             return _WAY_OUT.format(noun)
         kept = "the resource" if other.port else "the resource with its protection"
         return (
@@ -236,17 +239,27 @@ def is_usual(row: PublicResource) -> bool:
     return not row.private and (row.http or row.port is not None)
 
 
-def hindrance(row: PublicResource, snapshot: Snapshot) -> str:
-    """Return why `pic:takeOver` cannot take a resource, with the remedy; empty if it can."""
-    if any(renamed(it) and it.host == row.host for it in snapshot.live):
-        return "pic has a resource for the host under another name. Delete one in the dashboard"
-    if sum(it.host == row.host for it in (snapshot.published or Published()).resources) > 1:
-        return f"several resources have the host. {DELETE_OTHERS}"
-    if not is_usual(row):
-        return "pic takes over only public HTTP, TCP and UDP resources. Delete it in the dashboard"
-    if not row.enabled and row.port:
-        return "it is disabled, and a port cannot be blocked. Enable it in the dashboard"
-    return ""
+def hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
+    """Return why `pic:takeOver` cannot take a resource, with the remedy, for each such resource."""
+    rows = (snapshot.published or Published()).resources
+    counts = Counter(it.host for it in rows)
+    renamed_hosts = {it.host for it in snapshot.live if renamed(it)}
+    found = {}
+    for row in rows:
+        if row.host in renamed_hosts:
+            why = "pic has a resource for the host under another name. Delete one in the dashboard"
+        elif counts[row.host] > 1:
+            why = f"several resources have the host. {DELETE_OTHERS}"
+        elif not is_usual(row):
+            why = (
+                "pic takes over only public HTTP, TCP and UDP resources. Delete it in the dashboard"
+            )
+        elif not row.enabled and row.port:
+            why = "it is disabled, and a port cannot be blocked. Enable it in the dashboard"
+        else:
+            continue
+        found[row.id] = why
+    return found
 
 
 def _are_offline(sites: Sequence[str]) -> str:

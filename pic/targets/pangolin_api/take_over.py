@@ -36,7 +36,8 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     published, named = snapshot.published or Published(), _named(snapshot, settings)
     if not named:
         return snapshot
-    rows = {it.host: it for it in named if not rules.hindrance(it, snapshot)}
+    hindrances = rules.hindrances(snapshot)
+    rows = {it.host: it for it in named if it.id not in hindrances}
     obstacles: dict[str, Stop] = {}
     rest = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
 
@@ -59,8 +60,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         if it.host in offers and _keeps(it, offers[it.host])
     }
     refusals = {
-        it.id: rules.hindrance(it, snapshot) or obstacles.get(it.host, _NOT_PUBLIC).message
-        for it in named
+        it.id: hindrances.get(it.id) or obstacles.get(it.host, _NOT_PUBLIC).message for it in named
     }
     lives = (
         replace(it, refusal=refusals[it.pangolin_id]) if it.pangolin_id in refusals else it

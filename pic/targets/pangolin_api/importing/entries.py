@@ -1,7 +1,6 @@
 """Says who gets into a resource, what is wrong with it, and whether pic may touch it. No I/O."""
 
 from pic.core import wording
-from pic.model.plan import Snapshot
 from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in
 from pic.model.published import PublicResource
 from pic.report.explain.access_summary import AccessMethods
@@ -61,5 +60,5 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
         raise CannotMoveError(f"a part of it was not read: {why}")
     if live.policy.shared:
         raise CannotMoveError(f"{rules.shared_policy(live)}. Detach it in the dashboard")
-    if hindrance := rules.hindrance(row, Snapshot(published=org.published)):
+    if hindrance := org.hindrances.get(row.id):
         raise CannotMoveError(hindrance)

@@ -7,11 +7,12 @@ from typing import TypeVar
 from pic.core.frozen import frozen
 from pic.model.access import Access
 from pic.model.pass_through import OPTIONS, OptionValues
-from pic.model.plan import LiveResource
+from pic.model.plan import LiveResource, Snapshot
 from pic.model.published import DetailLevel, PublicResource, Published, Question
 from pic.model.register import HostEntry
+from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings
-from pic.targets.pangolin_api import live, reading
+from pic.targets.pangolin_api import live, reading, rules
 from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.host_reading import ApiHostReader
@@ -32,11 +33,13 @@ class Organisation:
         published: Has a reading of each resource, and also the resources without a host.
         reader: Answers further questions from the answers that it has, as far as it can.
         unread: Why Pangolin did not give a list, by the words for that list.
+        hindrances: Why pic cannot take over a resource, wherever it leads.
     """
 
     published: Published
     reader: ApiHostReader
     unread: Mapping[str, str]
+    hindrances: Mapping[ResourceId, str]
 
     def live(self, row: PublicResource) -> LiveResource:
         """Return a resource in the form that reports take."""
@@ -92,4 +95,5 @@ def read(
         response_headers=reader.dialect.response_headers,
     )
     published = reading.with_needs(reader, published, Needs(providers=True))
-    return Organisation(published, hosts, {**unread, **members.unread})
+    hindrances = rules.hindrances(Snapshot(published=published))
+    return Organisation(published, hosts, {**unread, **members.unread}, hindrances)
