@@ -2,8 +2,9 @@
 
 import pytest
 
+from tests.engine.component_project import open_project
 from tests.engine.destroying import destroy
-from tests.engine.published import public_stage
+from tests.engine.published import PublicStage, public_stage
 from tests.engine.watcher import watching
 from tests.support.pangolin_server import serve
 from tests.support.waiting import until
@@ -20,7 +21,7 @@ def public(plane, tools):
 
 
 def rename(public):
-    """Give the wiki another niceId, and return all resources but the shop as they should stay."""
+    """Give the wiki another niceId, and return its id and niceId by its host."""
     host = public.stage.host("wiki")
     number, _ = public.resources[host]
     public.pangolin.ask("POST", f"/resource/{number}", {"niceId": "wiki"})
@@ -69,3 +70,17 @@ def test_a_watcher_leaves_that_host_and_leaves_all_others_when_it_ends(public):
 
     assert kept.items() < public.resources.items()
     assert (public.reach("wiki"), public.reach("shop")) == ("login", "open")
+
+
+def test_a_host_with_another_nice_id_outlasts_its_component(plane, tools):
+    with open_project(plane, tools, ("pangolin-api",)) as project:
+        public = PublicStage(project.stage, project.pangolin)
+        public.stage.ingress("wiki", "wiki", annotations=SSO)
+        project.write("expose()")
+        assert public.stage.up().code == 0
+        kept = rename(public)
+
+        project.write("")
+
+        assert (public.stage.up().code, public.resources) == (0, kept)
+        assert public.reach("wiki") == "login"

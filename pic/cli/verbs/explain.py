@@ -154,7 +154,8 @@ def _explained(
     """Return the Ingress that a user asks about, if any, and the explanation of each host."""
     try:
         source = _source(explainer, about) if about else None
-        names = explainer.hosts_of(source) if source else [_host(explainer.hosts, word, whose)]
+        known = explainer.hosts | explainer.foreign_hosts
+        names = explainer.hosts_of(source) if source else [_host(known, word, whose)]
     except SettingsError:
         if not explainer.snapshot.unread:
             raise

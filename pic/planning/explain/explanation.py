@@ -247,6 +247,7 @@ class Explanation(HostOrPort):
         is_pangolin_unread: Whether Pangolin has not answered, so that no host was planned.
         unserved_dns_sources: The sources that ask for its DNS record in a stack that manages none.
         unoffered: The digests that a usual run does not accept, so no report offers them.
+        is_foreign: Whether Pangolin has a resource for it that no stack of pic manages.
     """
 
     host: str
@@ -271,6 +272,7 @@ class Explanation(HostOrPort):
     is_pangolin_unread: bool = False
     unserved_dns_sources: tuple[Ref, ...] = ()
     unoffered: frozenset[str] = frozenset()
+    is_foreign: bool = False
 
     def approval(self, held: Held) -> str:
         """Return the instruction that approves a held change, without a full stop."""
@@ -353,6 +355,11 @@ class Explainer:
         parts = (index.fates, index.resources, index.changes, index.records, self.register)
         return frozenset(chain(named, self._unserved_dns_sources, *parts)) - {""}
 
+    @cached_property
+    def foreign_hosts(self) -> set[str]:
+        """The hosts of the resources in Pangolin that no stack of pic manages."""
+        return {it.host for it in self.snapshot.live if it.pangolin_id and not it.labels}
+
     def source(self, key: Key) -> SourceAccount | None:
         """Return what became of an Ingress; None if it was not read."""
         return self._index.sources.get(key)
@@ -417,6 +424,7 @@ class Explainer:
             is_pangolin_unread=self.snapshot.hosts_unread is not None,
             unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,
+            is_foreign=host in self.foreign_hosts,
         )
 
     def _records(self, host: str) -> Iterator[RecordFact]:

@@ -94,7 +94,8 @@ KEYS = (
     Key(
         "enabled",
         "true, false",
-        "false makes pic ignore the Ingress. true opts in an Ingress of a class in pic:controllers",
+        "false leaves the Ingress out, and deletes the hosts that pic has exposed for it. true opts"
+        " in an Ingress of a class in pic:controllers",
         HOLDS,
     ),
     Key(

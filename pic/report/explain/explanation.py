@@ -144,6 +144,9 @@ def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
         return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
     if ending is Ending.EXPOSED:
         return f"{host} {_without_object(explained)}"
+    # A refused host has the conflict as its cause.
+    if explained.is_foreign and ending is not Ending.REFUSED:
+        word = f"in Pangolin, but pic does not manage it. See {wording.command('import')}"
     return f"{host} is {word or _unasked(explained)}"
 
 

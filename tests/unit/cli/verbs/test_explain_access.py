@@ -9,6 +9,7 @@ from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, CORE, REMEMBERING, ingress, service
 from tests.support.command_line import lines_with
 from tests.support.fakes import run_pic
+from tests.support.hand_made import HandMade
 from tests.support.outline import Outline
 from tests.support.publishing import HOST, SITE, publishing
 from tests.support.wording import says
@@ -55,6 +56,16 @@ def test_a_share_link_counts_only_for_its_host(pic) -> None:
     assert shared != other
     assert says(pic("explain", HOST).splitlines()[1], shared)
     assert says(pic("explain", OTHER).splitlines()[1], other)
+
+
+@pytest.mark.parametrize("has_ingress", [True, False], ids=["ignored", "forgotten"])
+def test_a_host_from_the_dashboard_points_to_the_import(publisher, pic, has_ingress) -> None:
+    HandMade.of(publisher.server, "wiki")
+    if has_ingress:
+        ignored = ingress("wiki", "wiki.example.com", enabled="false")
+        publisher.ingresses(ingress("web", HOST, OTHER, sso="true"), ignored)
+
+    assert says(pic("explain", "wiki.example.com"), "does not manage", "pic import")
 
 
 def test_a_key_without_the_new_action_costs_only_that_part(publisher, pic) -> None:
