@@ -3,7 +3,7 @@
 import pytest
 
 from tests.histories import machine, replaying
-from tests.histories.steps import Apply, Backup, Edit, Lose, Restore, UseOperator, Watch
+from tests.histories.steps import Apply, Backup, Edit, Gateway, Lose, Restore, UseOperator, Watch
 
 pytestmark = pytest.mark.slow
 
@@ -45,3 +45,15 @@ def test_an_audit_that_doubts_nothing_is_noticed(monkeypatch):
     monkeypatch.setattr("pic.run.audit_comparison._doubted", lambda *_: frozenset())
 
     assert 2 in [it.invariant for it in replaying.replay(RESTORED).violations]
+
+
+def test_a_route_gets_and_loses_the_identity_provider_of_its_gateway():
+    def login(*steps):
+        store = replaying.replay(list(steps)).server.store
+        [number] = store.resources
+        return [store.in_force(number).flags[it] for it in ("sso", "skipToIdpId")]
+
+    asked = Gateway("gates", {"sso-provider": "Google"}), Apply("red/a", route="routes"), Watch()
+
+    assert login(*asked) == [True, 2]
+    assert login(*asked, Gateway("gates", {"sso": "true"}), Watch()) == [True, None]
