@@ -45,6 +45,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         **(_members(published.members) if published.members else {}),
         **({"privateUnread": published.private_unread} if published.private_asked else {}),
         **({} if headers is None else {"responseHeaders": headers}),
+        **({"lacksCountryIsNot": True} if published.lacks_country_is_not else {}),
         **({} if published.providers is None else providers),
     }
 
@@ -103,6 +104,7 @@ def _published(body: Raw) -> Published:
         private_asked="privateUnread" in body,
         private_unread=text(body.get("privateUnread")),
         response_headers=_known(body.get("responseHeaders")),
+        lacks_country_is_not="lacksCountryIsNot" in body,
         providers=providers if "providers" in body else None,
         providers_unread=text(body.get("providersUnread")),
     )

@@ -34,7 +34,15 @@ _ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 def rule(line):
     """Return a rule as Pangolin has it."""
     action, match, value = line.removeprefix("- ").split()
-    return _ACTIONS[action], match.upper(), value
+    return _ACTIONS[action], match.upper().replace("-", "_"), value
+
+
+def _with_defaults(annotations, inherited):
+    """Return a route's annotations with its Gateway's, whose rules only deny and so go first."""
+    merged = annotations | inherited
+    if "rules" in inherited and annotations.get("rules", UNREADABLE) != UNREADABLE:
+        merged["rules"] = f"{inherited['rules']}\n{annotations['rules']}"
+    return merged
 
 
 def is_strict(settings):
@@ -223,7 +231,7 @@ class Tenants:
             if annotations.get("enabled") == "false" or host not in self.asked[ingress]:
                 continue
             inherited = self.on_gateway(self.parents[ingress])
-            ask = self._ask(ingress, annotations | inherited, settings)
+            ask = self._ask(ingress, _with_defaults(annotations, inherited), settings)
             if UNREADABLE in annotations.values():
                 ask = ask._replace(is_flawed=True)
             if self._host(ingress) == host:

@@ -13,9 +13,9 @@ RULES = (
     "- allow cidr 10.0.0.0/8",
     "- allow cidr 10.0.0.0/8\n- deny path /*",
     "- deny path /admin/*",
-    "- deny cidr 10.0.0.0/8\n- deny path /admin/*",
+    "- deny cidr 10.0.0.0/8\n- deny path admin/*",
     "- pass path /admin/*\n- allow ip 10.1.2.3",
-    "- pass cidr 10.0.0.0/8\n- deny country NL",
+    "- pass cidr 10.0.0.0/8\n- deny country-is-not DE",
 )
 # The weight and the values of each annotation of an Ingress.
 ANNOTATIONS = {
@@ -293,7 +293,8 @@ class Chooser:
         route = self._routes.get(ingress)
         if route and self._chance(0.7):
             block, login = {"block-access": "true"}, {"sso": "true"}
-            annotations = self._random.choice((block, block, block, login, {}, {}, None))
+            denials = {"rules": "- deny country DE"}
+            annotations = self._random.choice((block, block, denials, login, denials, {}, None))
             return steps.Gateway(steps.gateway_of(ingress, route), annotations, self._chance(0.7))
         self._routes[ingress] = self._random.choice(("", "routes", "gateway", "hosted"))
         return self._apply(ingress, self._ingresses.get(ingress, {}))

@@ -18,6 +18,7 @@ from tests.histories.steps import (
     Edit,
     Fail,
     Forbid,
+    Gateway,
     Lose,
     MoveRegister,
     Namespace,
@@ -31,6 +32,7 @@ from tests.histories.steps import (
     Status,
     Up,
     full_name,
+    gateway_of,
 )
 from tests.histories.test_writes import BLOCK, DENY, LOCK, PRIVATE, SSO, Stack, printed
 from tests.support.wording import says
@@ -412,3 +414,18 @@ def test_a_role_from_the_dashboard_does_not_stay_beside_admin(stack):
     stack.up(Edit("a", "roles", ("Devs",)), Set({"deepReadHours": 0}))
 
     assert (stack.reach(who="admin"), stack.reach(who="dev") == "open") == ("open", False)
+
+
+@pytest.mark.parametrize("route", ["routes", "gateway"])
+def test_the_denials_of_a_gateway_keep_the_rules_of_a_route_and_wake_no_others(stack, route):
+    stack.up(Set({"hostPolicy": {"red": ["*.example.com"]}}), Apply("red/a", SSO, route=route))
+    dormant = Edit("a", "rule", "allow path /*"), Edit("a", "applyRules", False)  # noqa: FBT003
+    stack.up(*dormant, Gateway(gateway_of("red/a", route), {"rules": "- deny country DE"}))
+    assert stack.reach(path="/admin") == "login"
+
+    stack.up(Apply("red/a", SSO | {"rules": "- allow path /admin/*"}, route=route), code=8)
+    stack.up(acknowledge="a")
+
+    abroad = doors.VISITS[doors.Visit("anonymous", "abroad", "/admin")]
+    assert [stack.reach(path=it) for it in doors.PATHS] == ["login", "open"]
+    assert stack.server.reach(full_name("a"), "/admin", abroad) == "denied"

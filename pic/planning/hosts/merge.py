@@ -309,8 +309,8 @@ class Merger:
             approved_http = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
             spec = replace(spec, http=approved_http)
             has_login = spec.policy.filled_from(live.policy).has_login
-        http = spec.http
-        sso, block = self._sso_and_block(claimed, self._access(claimed))
+        http, asked = spec.http, self._access(claimed)
+        sso, block = self._sso_and_block(claimed, asked)
         # The target has `sso` and a block. A held host may gain them, and keeps those it has.
         if self.schema.protection:
             sso, block = bool(http.sso) or sso, bool(http.block_access) or block
@@ -323,7 +323,8 @@ class Merger:
                 # The users of a private host come through their clients, not through a login page.
                 http = replace(http, sso=bool(spec.http.sso))
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
-        wants_login = any(
+        # Rules that the target lacks count like unreadable ones.
+        wants_login = self.rules.known(asked).rules != asked.rules or any(
             it.options.protection_unreadable or it.options.sso for it in claimed.claims
         )
         if is_open and self.schema.protection and wants_login:

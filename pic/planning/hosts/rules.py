@@ -152,14 +152,16 @@ class HostRules(ABC):
         return None
 
     def known(self, access: Access) -> Access:
-        """Return `access` without the roles, users or identity provider that pic cannot set.
+        """Return `access` without the roles, users, rules or identity provider that pic cannot set.
 
         If one role does not exist in the target, all roles become None, which leaves the live roles
-        as they are. The same holds for users.
+        as they are. The same holds for users and for rules.
         """
         # The empty host would only appear in the message, which is not used.
         if self.unknown_member(Access(roles=access.roles), ""):
             access = replace(access, roles=None)
+        if self.unknown_member(Access(rules=access.rules), ""):
+            access = replace(access, rules=None)
         if self.unknown_member(Access(pass_through=access.pass_through), ""):
             access = replace(access, pass_through=access.pass_through.updated({SSO_PROVIDER: None}))
         is_unknown = self.unknown_member(Access(users=access.users), "")

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pic.model.access import Access
+from pic.model.access import OTHER_COUNTRY, Access
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published
@@ -14,7 +14,11 @@ _MOST_NAMES = 10
 
 
 def problem(access: Access, published: Published | None, host: str) -> Problem | None:
-    """Return which role or user does not exist; None if all do, or if nothing says it."""
+    """Return which role, user or kind of rule does not exist; None if pic knows of none."""
+    matches = {it.match for it in access.rules or ()}
+    if published and published.lacks_country_is_not and OTHER_COUNTRY in matches:
+        message = f"{OTHER_COUNTRY} needs Pangolin 1.20. Update Pangolin, or remove that rule"
+        return Problem(Reason.INVALID_ANNOTATION, message, host)
     if published is None or published.members is None:
         return None
     for part, why in published.members.unread.items():

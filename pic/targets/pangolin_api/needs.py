@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.frozen import frozen
-from pic.model.access import NAMES
+from pic.model.access import NAMES, OTHER_COUNTRY
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
@@ -37,6 +37,7 @@ class Needs:
         names: The private resources if the key may list them, since a new host may meet one.
         locks: The names in `access.LOCKS` that are in use.
         providers: The identity providers, since one is named.
+        country_is_not: Whether Pangolin has that rule.
     """
 
     members: bool = False
@@ -45,6 +46,7 @@ class Needs:
     locks: frozenset[str] = frozenset()
     names: bool = False
     providers: bool = False
+    country_is_not: bool = False
 
 
 NOTHING = Needs()
@@ -67,6 +69,7 @@ def of(raw: RawSnapshot) -> Needs:
     keys = {key for annotations in written for key in annotations}
     buckets = (_map(body.get("data")) for body in raw.objects.get(CONFIG_MAP, ()))
     register = "".join(str(text) for data in buckets for text in data.values())
+    rules = str([it.get(f"{PREFIX}rules") for it in written]).lower().replace("_", "-")
 
     def remembers(part: str) -> bool:
         return f'"{NAMES[part]}":' in register
@@ -77,6 +80,7 @@ def of(raw: RawSnapshot) -> Needs:
         any(it.get("responseHeaderModifier") for it in _filters(raw)),
         frozenset(it for it, name in _LOCKS.items() if PREFIX + name in keys or remembers(it)),
         providers=f"{PREFIX}sso-provider" in keys,
+        country_is_not=OTHER_COUNTRY in rules,
     )
 
 

@@ -84,10 +84,13 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
         except PangolinError as error:
             # Only the hosts that name a provider have to wait.
             published = replace(published, providers={}, providers_unread=str(error))
-    if needs.response_headers:
+    if needs.response_headers or needs.country_is_not:
         # A dialect that pic remembers has only its word.
         said = reader.dialect if reader.dialect.update else dialect(reader.connection)
-        published = replace(published, response_headers=said.response_headers)
+        lacks = bool(said.matches) and "COUNTRY_IS_NOT" not in said.matches
+        published = replace(
+            published, response_headers=said.response_headers, lacks_country_is_not=lacks
+        )
     if needs.private or needs.names:
         return _with_private(reader, published, is_needed=needs.private)
     return published

@@ -216,12 +216,15 @@ def _updates(steps: Iterable[WriteStep]) -> list[Raw]:
 def _merged(steps: list[WriteStep]) -> list[WriteStep]:
     """Make one update of all those that nothing has to come between: there is no route yet.
 
-    The whitelist must be on before its emails are set, so it stays the first.
+    The whitelist must be on before its emails are set, so the update comes early. Only the rules
+    that go come before it, because `applyRules` would wake them.
     """
     fields: dict[str, object] = {}
     for body in _updates(steps):
         fields.update(body)
-    return [*_update(fields), *(step for step in steps if step.action != "updateResource")]
+    going = [step for step in steps if step.action == "deleteResourceRule"]
+    others = [step for step in steps if step.action != "updateResource" and step not in going]
+    return [*going, *_update(fields), *others]
 
 
 def _with_neutral(

@@ -7,7 +7,7 @@ import pytest
 
 from dev.pangolin_api import rule_values
 from dev.pangolin_api.messages import Refusal
-from dev.pangolin_api.profiles import V1_22
+from dev.pangolin_api.profiles import V1_19, V1_22
 from pic.model import access
 from pic.model.notices import Reason
 from pic.model.policy import AccessPolicy
@@ -143,3 +143,21 @@ def test_a_path_that_ends_in_a_slash_gets_a_suggestion(tmp_path):
 
     assert notice.reason is Reason.TARGET_CANNOT
     assert says(notice.message, "/share/*")
+
+
+@pytest.mark.parametrize("match", ["country-is-not", "COUNTRY_IS_NOT"])
+def test_a_pangolin_without_a_rule_gets_no_new_host_and_closes_a_public_one(tmp_path, match):
+    asked = {"rules": f"deny {match} DE, allow path /api/*"}
+    with publishing(tmp_path, V1_19) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        publisher.deploy()
+        publisher.ingresses(
+            ingress("web", HOST, **asked), ingress("new", "new.example.com", **asked)
+        )
+
+        notices = publisher.deploy().plan.notices
+
+        assert [it.reason for it in notices] == [Reason.INVALID_ANNOTATION] * 2
+        assert says(notices[0].message, "country-is-not", "1.20")
+        assert (len(publisher.server.store.resources), rows(publisher)) == (1, {})
+        assert publisher.server.reach(HOST, "/api/x") == "login"

@@ -172,6 +172,12 @@ def test_rules_get_their_effect_only_when_all_that_close_exist() -> None:
     assert opening == [*SWAP, "PUT /rule ACCEPT", "POST applyRules=True"]
 
 
+def test_a_dormant_rule_goes_before_rules_are_on_even_without_targets() -> None:
+    bare = replace(live(rules=((7, ACCEPT),)), targets=())
+
+    assert order(bare, wanted(rules=(DROP,)))[:2] == ["DELETE /rule/7", "POST applyRules=True"]
+
+
 def test_a_resource_without_targets_gets_one_update_before_its_first_target() -> None:
     new = Live(
         ResourceId(1),
