@@ -59,6 +59,7 @@ class Entry:
         host: Empty if it has none, as a private range of addresses.
         access: Who gets in, as `AccessMethods.as_json` says it.
         leads_to: Its targets, and the routes of a proxy behind them.
+        partly_read: Whether Pangolin has refused to show a part of it. `access` says why.
         reason: Why it has no proposal; empty if the cluster was not read.
         annotations: The proposed ones, by the title of their object.
         differences: What the move would change.
@@ -75,6 +76,7 @@ class Entry:
     leads_to: Sequence[str]
     flaws: Sequence[Flaw]
     outcome: Movability
+    partly_read: bool = False
     reason: str = ""
     annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     differences: Sequence[str] = ()
@@ -105,7 +107,7 @@ def verdict(found: Import) -> str:
     """Return the first line of the report."""
     counts = Counter(word for it in found.resources for word in (*it.flaws, it.outcome))
     parts = [f"{counts[word]} {counted}" for word, (_, counted) in _WORDS.items() if counts[word]]
-    if partly := sum(bool(it.access["unread"]) for it in found.resources):
+    if partly := sum(it.partly_read for it in found.resources):
         parts.append(f"{partly} with parts not read")
     parts += [f"{part} not read" for part in found.unread]
     count = len(found.resources)

@@ -166,10 +166,10 @@ class _Proof:
 
         `changed` has the hosts without a proposal that the plan would expose, change or remove.
         """
-        hosts, proved, failed = {it.host for it in self._proposals.values()}, {}, {}
+        edits, proved, failed = {it.host: it.edits for it in self._proposals.values()}, {}, {}
         for number, proposal in self._proposals.items():
             try:
-                proposal.check_names_only(hosts)
+                proposal.check_shared(edits)
                 proved[number] = trial.proved(self._entries[number], proposal)
             except CannotMoveError as error:
                 failed[number] = str(error)

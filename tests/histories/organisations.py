@@ -4,7 +4,7 @@ import json
 
 from dev.pangolin_api import PROFILES
 from dev.pangolin_api.profiles import V1_19, V1_22, V1_27
-from tests.histories import dashboard
+from tests.histories import dashboard, filters
 from tests.histories.steps import PORTS
 from tests.support.homelab import (
     CONTROLLER,
@@ -33,6 +33,7 @@ _RULES = (
     *("deny path /admin/*", "deny cidr 198.51.100.0/24", "deny country NL", "deny asn AS64500"),
     *("pass path /admin", "pass country NL", "allow path hook/*", "deny country_is_not DE"),
     *("deny path /*", "deny country ALL", "allow path /*", "allow cidr 0.0.0.0/0", "allow path *"),
+    *("deny region 150", "allow path /hook/", "deny path admin"),
 )
 _PATHS = (
     *({"path": it, "pathMatchType": "prefix"} for it in ("/", "/hook", "/admin", "/admin/")),
@@ -52,12 +53,19 @@ _CHECKS = (
     {"hcTimeout": 3, "hcHeaders": [{"name": "X-Check", "value": HEADER}]},
     {"hcMethod": "HEAD"},
 )
+# They have no effect until an object opts in.
+_DORMANT = (
+    *({"enabled": it} for it in ("true", "false")),
+    *({"sso": "true"}, {"sso_roles": "Ops"}, {"block_access": "true"}),
+    *({"rules": it} for it in ("- allow path /admin/*", "- deny country DE")),
+)
 _COLUMNS = {
     "stickySession": True,
     "ssl": False,
     "setHostHeader": "inner.example.org",
     "tlsServerName": "inner.example.org",
     "postAuthPath": "/welcome",
+    "skipToIdpId": 1,
     "headers": json.dumps([{"name": "Authorization", "value": HEADER}]),
 }
 
@@ -72,7 +80,7 @@ def homelab(folder, random):
 class _Builder:
     def __init__(self, lab, random):
         self._lab, self._random, self._choice = lab, random, random.choice
-        self._proxies, self._routes = [], []
+        self._proxies = []
 
     def _sometimes(self, share):
         return self._random.random() < share
@@ -98,7 +106,7 @@ class _Builder:
             lab.install_controller(self._choice(programs))
             self._proxies.append((CONTROLLER, lab.ingress))
         if self._sometimes(0.5):
-            lab.install_gateway()
+            lab.install_gateway(self._choice([{}] * 8 + [{"rules": "- deny country DE"}]))
             self._proxies.append((GATEWAY, lab.route))
 
     def _resources(self):
@@ -123,6 +131,7 @@ class _Builder:
             settings["controllers"] = [{"class": "traefik", "service": "gates/traefik:443"}]
             settings["hostPolicy"] = {"red": [full("own")], "blue": [full("opted")]}
         choices = {"tenants": "one", "backendScheme": "https", "foreignProtection": "hold"}
+        choices["defaultLogin"] = True
         settings |= {key: it for key, it in choices.items() if self._sometimes(0.2)}
         lab.project(**settings)
         result = lab.deploy()
@@ -171,7 +180,7 @@ class _Builder:
         backend = self._choice(_BACKENDS)
         targets = [self._target(backend)] if self._sometimes(0.85) else []
         while self._sometimes(0.3 if targets else 0.8):
-            other = self._choice(_BACKENDS) if self._sometimes(0.4) else backend
+            other = self._choice(_BACKENDS) if self._sometimes(0.3) else backend
             targets.append(self._target(other) | self._path())
         return targets
 
@@ -201,9 +210,14 @@ class _Builder:
         title, words = f"{namespace}/{word}", [word]
         if self._sometimes(0.25):
             words.append(self._choice((f"{word}-internal", *(it for it in WORDS if it != word))))
-        dormant = {"enabled": self._choice(("true", "false"))} if self._sometimes(0.1) else {}
+        dormant = self._choice(_DORMANT) if self._sometimes(0.2) else {}
         if self._sometimes(0.95):
-            self._maybe_by_kubectl(create(title, *words, service=name, **dormant))
+            body = create(title, *words, service=name, **dormant)
+            self._maybe_by_kubectl(body)
+            if proxy is CONTROLLER and self._sometimes(0.25):
+                kind = self._choice(sorted(filters.MIDDLEWARES))
+                self._lab.put("Middleware", namespace, kind, {"spec": filters.MIDDLEWARES[kind]})
+                filters.on_ingress(body, namespace, kind)
         if self._sometimes(0.2):
             create(f"{self._choice(('red', 'blue'))}/{word}-admin", word, path="/admin")
         target = proxy | {"ip": self._spelt(proxy["ip"].removesuffix(".svc.cluster.local"))}

@@ -9,17 +9,21 @@ from random import Random
 from typing import NamedTuple
 
 import pytest
+import yaml
 
 from dev.pangolin_api.store import PORTS
+from dev.pangolin_api.visitors import Gate, Visitor
 from tests.histories import dashboard, doors, organisations, reach
+from tests.histories.asks import rule
 from tests.histories.objects import PREFIX
 
 # Beside those of the histories, the paths at which two kinds of prefix differ.
 PROBES = (*reach.PROBES, "/hookx", "/adminx", "/admin/", "/x")
-COLUMNS = ("ssl", "stickySession", "headers", "postAuthPath", "proxyProtocol")
+COLUMNS = ("ssl", "stickySession", "headers", "postAuthPath", "skipToIdpId", "proxyProtocol")
 NAMES = ("setHostHeader", "tlsServerName")
 CHECK = ("hcMode", "hcPort", "hcInterval", "hcStatus", "hcTimeout", "hcMethod", "hcHeaders")
-EVERYONE = re.compile(r"allow (path /?\*|cidr 0\.0\.0\.0/0|country ALL)\W*$", re.MULTILINE)
+# Only a rule for everyone concerns this visitor.
+ANYONE = Visitor("192.0.2.99", "JP", "AS64511")
 
 
 class Sight(NamedTuple):
@@ -72,15 +76,32 @@ def sights(server):
 
 
 def _backends(routes, targets, host, path):
-    """Yield the Service, scheme, site and rewrite of each target that gets a request."""
+    """Yield the Service, scheme, site and new path at each target that gets a request."""
     matching = [it for it in routes if it.serves(host, path)]
     first = max(matching, key=lambda it: (it.priority, len(it.rule)), default=None)
     for it in targets if first else ():
         is_in_pool = any(url.endswith(f"//{it['ip']}:{it['port']}") for url in first.backends)
         written = re.findall("`([^`]*)`", first.rule)[1:]
         if is_in_pool and _path_of(it) == written:
-            rewrite = it["rewritePathType"], it["rewritePath"]
-            yield f"{_service(it['ip'])}:{it['port']}", it["method"], it["siteId"], rewrite
+            service = f"{_service(it['ip'])}:{it['port']}"
+            yield service, it["method"], it["siteId"], _rewritten(it, path)
+
+
+def _rewritten(target, path):
+    """Return the path that a backend gets. This follows the middlewares in Pangolin's source."""
+    kind, match, new = target["rewritePathType"], target["pathMatchType"], target["rewritePath"]
+    if not kind:
+        return path
+    (written,) = _path_of(target)
+    if match == "prefix" and kind == "stripPrefix":
+        return f"{(new or '').rstrip('/')}/{path.removeprefix(written).removeprefix('/')}"
+    if match == "exact" or kind == "exact":
+        pattern = f"^{re.escape(written)}$"
+    else:
+        pattern = written if match == "regex" else f"^{re.escape(written)}(.*)"
+    if match == kind == "prefix":
+        new += "$1"
+    return re.sub(pattern, re.sub(r"\$\{?(\d)\}?", r"\\\1", new or "/"), path)
 
 
 def _path_of(target):
@@ -120,7 +141,8 @@ def check(folder, number):
     moved = [host for host, it in outcomes.items() if it in ("equal", "differs")]
     assert organisations.HEADER not in str(report.document)
     for manifest in report.document["manifests"]:
-        assert not EVERYONE.search(manifest["metadata"]["annotations"].get(f"{PREFIX}rules", ""))
+        lines = yaml.safe_load(manifest["metadata"]["annotations"].get(f"{PREFIX}rules", "[]"))
+        assert Gate("login", tuple(map(rule, lines))).reach("/any", ANYONE) != "open"
     if not moved:
         assert report.document["manifests"] == []
         return Counter(outcomes.values())
@@ -176,5 +198,5 @@ def test_a_few_organisations_move_as_the_import_says(tmp_path):
 def test_many_organisations_move_as_the_import_says(tmp_path, first):
     counts = search(tmp_path, range(first, first + 50))
 
-    assert counts["equal"] > counts.total() / 3
+    assert counts["equal"] > counts.total() / 4
     assert min(counts[it] for it in ("differs", "stays", "managed")) >= 5

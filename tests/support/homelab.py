@@ -97,11 +97,12 @@ class Homelab(Site):
         ports = [{"name": "web", "port": 80}, {"name": "websecure", "port": 443}]
         self.service("gates", "traefik", metadata, ports=ports, clusterIP="10.43.1.1")
 
-    def install_gateway(self):
+    def install_gateway(self, annotations=()):
         """Install the Gateway `gates/public` of Envoy Gateway."""
         spec = {"controllerName": filters.GATEWAY_CLASSES["first"]}
         self.put("GatewayClass", "", "envoy", {"spec": spec})
-        self.put("Gateway", "gates", "public", objects.gateway({}, admits=True, class_name="envoy"))
+        gateway = objects.gateway(annotations, admits=True, class_name="envoy")
+        self.put("Gateway", "gates", "public", gateway)
         owner = "gateway.envoyproxy.io/owning-gateway"
         labels = {f"{owner}-name": "public", f"{owner}-namespace": "gates"}
         ports = [{"name": "http", "port": 80}]

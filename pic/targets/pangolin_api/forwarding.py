@@ -17,6 +17,8 @@ from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api import sites
 
 PROXY_PROTOCOL = "proxyProtocol"
+# No field of a resource. It stands for those of a health check that pic's own check overwrites.
+CHECK_REQUEST = "hcMethod"
 _UNREAD = "the settings that pic has not read"
 
 
@@ -84,9 +86,12 @@ def fates(
     asked = resource.spec.access
     headers = {"headers": asked.headers, "responseHeaders": asked.response_headers}
     named = {*asked.pass_through.by_field(), *(it for it in headers if headers[it] is not None)}
-    fated = [(word, True) for name, word in detail.forwarding.items() if name not in named]
     planned = {_key(*it): it[1] for it in sites.placed(published, resource, number) or ()}
     is_checked = any(it.health and it.health.enabled for it in resource.spec.targets)
+    if not is_checked:
+        named.add(CHECK_REQUEST)
+    others = (it for it in detail.forwarding.items() if it[0] not in named)
+    fated = [(word, name != CHECK_REQUEST) for name, word in others]
     for site, target in sites.in_force(detail.targets):
         fated += _of_target(target, planned.get(_key(site, target)), is_checked=is_checked)
     idle = (it for it in detail.targets if not it.enabled)

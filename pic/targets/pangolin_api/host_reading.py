@@ -139,6 +139,9 @@ def _narrowed(earlier: HostReading, question: Question) -> HostReading:
 
 def _detail(live: model.Live, asked: Access) -> Detail:
     fields, in_force = live.fields, live.rules_in_force
+    words = forwarding.of(fields, is_port=bool(live.port))
+    if any(targets.has_own_request(it.fields) for it in live.targets):
+        words[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"
     return Detail(
         live.flag(model.ENABLED) is not False,
         live.flag(model.SSO),
@@ -149,6 +152,6 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         hides_users=live.hides_users,
         role_ids=live.roles,
         user_ids=live.users,
-        forwarding=forwarding.of(fields, is_port=bool(live.port)),
+        forwarding=words,
         disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
     )

@@ -106,7 +106,7 @@ def test_hosts_of_one_route_move_only_if_they_have_the_same_access(lab):
     report = lab.proposed()
 
     assert [report[it]["outcome"] for it in "abcdef"] == [*["equal"] * 2, *["stays"] * 4]
-    assert says(report[it]["reason"] for it in "cdef")
+    assert says((report[it]["reason"] for it in "cdef"), "HTTPRoute red/mixed")
 
 
 def test_the_hosts_that_the_cluster_asks_for_anyway_are_named(lab):

@@ -118,6 +118,14 @@ def health_of(fields: Raw) -> HealthCheck:
     return HealthCheck(path, interval, port, status=status)
 
 
+def has_own_request(fields: Raw) -> bool:
+    """Say whether a live check has a method, scheme or host name that pic would overwrite."""
+    backend = backend_of(fields)
+    body = _health(backend, backend.health) if backend.health else {}
+    names = ("hcHostname",) if _is_tcp_check(fields) else ("hcHostname", "hcScheme", "hcMethod")
+    return bool(body) and any(_value(fields, it) not in (None, body[it]) for it in names)
+
+
 def _health(target: Backend, health: HealthCheck) -> Raw:
     if not health.enabled:
         return {"hcEnabled": False}

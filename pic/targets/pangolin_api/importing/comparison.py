@@ -71,15 +71,16 @@ class Trial:
         placed = sites.placed(self._published, planned, live.pangolin_id) or ()
         targets = [replace(it, site=site) for site, it in placed]
         detail = self._published.detail(live.pangolin_id)
-        before = reached.of_targets(detail.targets if detail else (), self._snapshot, self._sites)
+        old = detail.targets if detail else ()
+        before = reached.of_targets(old, self._snapshot, self._sites)
         after = reached.of_targets(targets, self._snapshot, self._sites)
         meant = reached.as_meant(before, after)
         if gained := reach.gained(meant, after):
             raise CannotMoveError(f"pic would newly send {_routes(gained)}")
         if lost := reach.gained(after, meant):
             raise CannotMoveError(f"pic would no longer send {_routes(lost)}")
-        if _schemes(live.spec.targets) != _schemes(targets):
-            raise CannotMoveError("pic would speak another protocol to its backend")
+        if _connections(old) != _connections(targets):
+            raise CannotMoveError("pic would reach its backend by another protocol or site")
         for route in reach.gained(after, before):
             path = route.match.path
             yield f"the prefix {path} no longer matches paths such as {path}x"
@@ -93,15 +94,12 @@ def _of_access(before: AccessPolicy, planned: Resource) -> Iterator[str]:
     if opening := widenings(before, after):
         raise CannotMoveError(f"more visitors would get in: {', '.join(map(str, opening))}")
     if widenings(after, before):
-        raise CannotMoveError(
-            "fewer visitors would get in, because the annotations of another host, its Gateway or"
-            " its namespace would apply too"
-        )
+        raise CannotMoveError("annotations in the cluster would keep out visitors who get in now")
 
 
 def _routes(routes: Iterable[reach.PathRoute]) -> str:
     return ", ".join(f"{it.match.path} to {it.backend}" for it in routes)
 
 
-def _schemes(targets: Iterable[Backend]) -> set[tuple[int, str]]:
-    return {(it.port, it.method or "http") for it in targets}
+def _connections(targets: Iterable[Backend]) -> set[tuple[int, int, str]]:
+    return {(it.site, it.port, it.method or "http") for it in targets if it.enabled}

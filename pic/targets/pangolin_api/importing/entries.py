@@ -27,6 +27,7 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         destination.lines,
         _flaws(live.policy, destination),
         Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
+        partly_read=bool(live.policy.unknown or live.access.why),
     )
 
 

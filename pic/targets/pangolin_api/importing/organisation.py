@@ -78,7 +78,7 @@ def read(
     readings = {}
     for start in range(0, len(rows), BATCH):
         if len(rows) > BATCH:
-            progress(f"pic has read {start} of {len(rows)} resources")
+            progress(f"reading the resources of Pangolin ({start} of {len(rows)} done)")
         batch = rows[start : start + BATCH]
         readings.update(hosts.read([Question(it, DetailLevel.WHOLE, _OPTIONS) for it in batch], ""))
     published = Published(

@@ -7,7 +7,7 @@ new Ingress.
 
 import json
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pic.core import wording
@@ -68,11 +68,14 @@ class ProposedMove:
     entry: ControllerEntry | GatewayEntry | None = None
     is_external: bool = False
 
-    def check_names_only(self, hosts: Collection[str]) -> None:
-        """Raise a `CannotMoveError` if its annotations would also apply to a host beyond these."""
+    def check_shared(self, edits: Mapping[str, Sequence[Edit]]) -> None:
+        """Raise a `CannotMoveError` unless all hosts of its objects have the same `edits` there."""
         for edit in self.edits:
-            if others := [it for it in edit.hosts if it not in hosts]:
-                raise CannotMoveError(f"{edit.about.title} would also ask for {others[0]}")
+            if others := [it for it in edit.hosts if edit not in edits.get(it, ())]:
+                raise CannotMoveError(
+                    f"{edit.about.title} also has {others[0]}, which cannot move with the same"
+                    " annotations. Split that object"
+                )
 
 
 def propose(live: LiveResource, destination: Destination, settings: Settings) -> ProposedMove:
@@ -88,7 +91,8 @@ def propose(live: LiveResource, destination: Destination, settings: Settings) ->
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
     if outside := [it.ip for it in targets if it.ip not in destination.services]:
         raise CannotMoveError(
-            f"{outside[0]} is no Service of this cluster. See"
+            f"pic cannot match {outside[0]} to one Service. If its site ends in this cluster, name"
+            " it with --site. Otherwise see"
             f" {wording.command('help')} migrating#a-machine-outside-the-cluster"
         )
     services = [destination.services[it.ip] for it in targets]

@@ -162,7 +162,7 @@ def test_a_key_that_may_not_list_resources_exits_with_5(lab):
         *(
             (V1_22, it, "stays")
             for it in (
-                *("listOrgDomains", "listSites", "getResource", "listRoles"),
+                *("listOrgDomains", "listSites", "getResource", "listTargets", "listRoles"),
                 *("listUsers", "listResourceUsers", "getResourcePolicy"),
             )
         ),

@@ -66,7 +66,7 @@ def test_a_held_take_over_names_its_losses_before_the_approval(stack):
 
 
 def test_a_check_that_the_annotations_keep_is_no_loss(stack):
-    made = by_hand(stack, {"ip": WEB, **CHECK, "hcTimeout": 9})
+    made = by_hand(stack, {"ip": WEB, **CHECK, "hcHostname": WEB, "hcTimeout": 9})
     ask(stack, health_check_path="/up")
 
     assert losses(stack) == []
@@ -75,7 +75,8 @@ def test_a_check_that_the_annotations_keep_is_no_loss(stack):
 
 
 def test_a_check_of_another_spelling_of_the_backend_loses_its_settings(stack):
-    made = by_hand(stack, {"ip": "web.red.svc", **CHECK, "hcTimeout": 9})
+    address = dict.fromkeys(("ip", "hcHostname"), "web.red.svc")
+    made = by_hand(stack, {**CHECK, **address, "hcTimeout": 9})
     ask(stack, health_check_path="/up")
 
     [lost] = losses(stack)

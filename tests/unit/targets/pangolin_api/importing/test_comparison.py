@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.homelab import CONTROLLER, WEB
+from tests.support.homelab import CONTROLLER, OFFICE, WEB
 from tests.support.wording import says
 
 CHECK = {"hcEnabled": True, "hcHostname": WEB["ip"], "hcPort": 80, "hcInterval": 30}
@@ -17,10 +17,19 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
         ([WEB, WEB | API], {}, "/apix"),
         ([WEB, WEB | API | {"rewritePathType": "stripPrefix"}], {}, "/apix"),
         ([WEB, WEB | {"port": 81, "enabled": False}], {}, "disabled target"),
-        ([WEB | HTTP_CHECK | {"ip": "web.red"}], {}, "timeout"),
+        ([WEB | HTTP_CHECK | {"ip": "web.red", "hcHostname": "web.red"}], {}, "timeout"),
+        ([WEB | HTTP_CHECK | {"hcScheme": "https"}], {}, "scheme"),
         ([CONTROLLER], {"columns": {"tlsServerName": "inner.example.org"}}, "inner.example.org"),
     ],
-    ids=["disabled", "prefix", "stripped prefix", "disabled target", "check", "server name"],
+    ids=[
+        "disabled",
+        "prefix",
+        "stripped prefix",
+        "disabled target",
+        "check",
+        "request",
+        "server name",
+    ],
 )
 def test_a_difference_is_named(lab, targets, parts, fact):
     lab.ingress("red/a", "a")
@@ -50,6 +59,29 @@ def test_a_move_that_changes_where_requests_go_is_not_proposed(lab, targets, fac
 
     assert (report["a"]["outcome"], report.document["manifests"]) == ("stays", [])
     assert says(report["a"]["reason"], fact)
+
+
+@pytest.mark.parametrize(
+    ("dormant", "fact"),
+    [({"rules": "- deny country DE"}, "keep out"), ({"sso_roles": "Devs"}, "Devs")],
+    ids=["fewer", "more"],
+)
+def test_a_dormant_annotation_that_would_change_access_stops_the_move(lab, dormant, fact):
+    lab.project(maxWeakened=10)
+    lab.ingress("red/a", "a", **dormant)
+    lab.resource("a", CONTROLLER, sso=True)
+
+    assert says(lab.proposed()["a"]["reason"], fact)
+
+
+def test_a_port_does_not_get_the_sites_of_another_port_of_its_service(lab):
+    lab.resource("tcp:15432", WEB | {"port": 5432}, WEB | {"port": 5432, "siteId": OFFICE})
+    lab.resource("tcp:15433", WEB | {"port": 5433})
+
+    report = lab.proposed()
+
+    assert report.outcomes == {"tcp:15432": "equal", "tcp:15433": "stays"}
+    assert says(report["tcp:15433"]["reason"], "site")
 
 
 def test_what_annotations_describe_is_not_said_to_stay_in_the_dashboard(lab):
