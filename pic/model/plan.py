@@ -368,6 +368,11 @@ class LiveResource(HostOrPort):
         return self.is_observed and not self.spec.targets
 
     @property
+    def is_foreign(self) -> bool:
+        """Whether it is a resource in Pangolin without the marker of any stack of pic."""
+        return self.is_observed and not self.labels
+
+    @property
     def is_disabled_by_others(self) -> bool:
         """Whether an administrator has disabled it, so that pic must not simply enable it."""
         return False

@@ -12,7 +12,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.access import ALLOW, DENY, LOCKS, OTHER_COUNTRY, Access, AccessRule
+from pic.model.access import ALLOW, DENY, LOCKS, Access, AccessRule
 
 # In place of a `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
@@ -269,15 +269,8 @@ def _by_rules(policy: AccessPolicy) -> AccessLevel:
 
 def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether rules refuse every visitor but those whom they name by address or origin."""
-    for at, rule in enumerate(rules):
-        if rule.action == DENY and rule.match == OTHER_COUNTRY and rule.concerns_everyone:
-            # Only one country is left for the rules below, so they cannot admit anyone else.
-            return _names_few(rules[:at])
-    return is_exhaustive(rules) and rules[-1].action == DENY and _names_few(rules)
-
-
-def _names_few(rules: tuple[AccessRule, ...]) -> bool:
-    """Say whether `allow` and `pass` rules concern only few visitors, by address or origin."""
+    if not (is_exhaustive(rules) and rules[-1].action == DENY):
+        return False
     opening = [rule for rule in rules if rule.action != DENY]
     is_open = any(rule.match == "path" or rule.concerns_everyone for rule in opening)
     return not is_open and not _is_vast(rule.value for rule in opening if rule.match == "cidr")

@@ -105,7 +105,7 @@ def _is_unmarked(live: LiveResource, entry: StateResource) -> bool:
 
     It must not stay declared, because the engine would write the marker after a refresh.
     """
-    return entry.unclaimed or bool(live.pangolin_id and not live.labels)
+    return entry.unclaimed or live.is_foreign
 
 
 def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:

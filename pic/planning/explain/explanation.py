@@ -358,7 +358,7 @@ class Explainer:
     @cached_property
     def foreign_hosts(self) -> set[str]:
         """The hosts of the resources in Pangolin that no stack of pic manages."""
-        return {it.host for it in self.snapshot.live if it.pangolin_id and not it.labels}
+        return {it.host for it in self.snapshot.live if it.is_foreign}
 
     def source(self, key: Key) -> SourceAccount | None:
         """Return what became of an Ingress; None if it was not read."""

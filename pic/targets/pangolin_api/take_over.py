@@ -136,9 +136,7 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
     memory = request.memory
     removed = memory.register.hosts.keys() - {*plan.hosts, *conflicts, *request.settings.take_over}
     for live in request.snapshot.live:
-        # Only a resource that no stack has made has no labels.
-        is_foreign = live.pangolin_id and not live.labels
-        if is_foreign and live.host in removed and memory.entry(live.host):
+        if live.is_foreign and live.host in removed and memory.entry(live.host):
             message = (
                 f"this stack no longer exposes {live.host}, but the resource {live.spec.name!r}"
                 f" ({live.name}) of Pangolin still has that host. {rules.DELETE_OTHERS}"

@@ -83,9 +83,9 @@ def test_digests_and_the_register_keep_the_spelling_of_earlier_releases():
 @pytest.mark.parametrize(
     ("lines", "sso", "level"),
     [
-        ("deny country-is-not DE", False, "rules-only"),
-        ("deny country-is-not DE, allow path /api/*", False, "rules-only"),
-        ("allow cidr 10.0.0.0/8, deny country-is-not DE", False, "rules-only"),
+        # A whole country is no allow list: it must not stand in for a proxy's list of addresses.
+        ("deny country-is-not DE", False, "public"),
+        ("deny country-is-not DE, allow path /api/*", False, "public"),
         ("allow path /api/*, deny country-is-not DE", False, "public"),
         ("deny country-is-not ALL", False, "public"),
         ("pass country-is-not RU, deny cidr 0.0.0.0/0, deny cidr ::/0", False, "public"),
