@@ -202,11 +202,10 @@ class ApiRules(HostRules):
         # pic takes a resource over only for a public host.
         if other.pangolin_id in self._hindrances or applicant.is_private:
             return _WAY_OUT.format(noun)
-        kept = "the resource" if other.port else "the resource with its protection"
         return (
-            f"pic did not create it. To keep {kept}, ask the platform team to add {applicant.host}"
-            f" to {wording.setting('takeOver')}. Otherwise use another {noun}, or delete the"
-            " resource in Pangolin's dashboard"
+            f"pic did not create it. To keep it, ask the platform team to add {applicant.host} to"
+            f" {wording.setting('takeOver')} (see {wording.command('import')}). Otherwise use"
+            f" another {noun}, or delete it in Pangolin's dashboard"
         )
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
