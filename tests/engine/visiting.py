@@ -22,6 +22,7 @@ from pic.core.http import Pool, pool
 
 PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
 LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
+FREE_PORT = ("127.0.0.1", 0)
 _BROWSER = {"User-Agent": "Mozilla/5.0", "Accept": "text/html"}
 
 
@@ -67,11 +68,11 @@ class _H2c(socketserver.StreamRequestHandler):
 
 
 @contextmanager
-def backend(name: str, folder: Path) -> Iterator[int]:
-    """Serve on a free port; `tls`, `h2c` and `gateway` act as they are called."""
-    with ThreadingHTTPServer(("127.0.0.1", 0), _H2c if name == "h2c" else _Echo) as server:
+def backend(name: str, folder: Path, address: tuple[str, int] = FREE_PORT) -> Iterator[int]:
+    """Serve at an address; `tls`, `h2c` and `gateway` act as they are called, and 443 has TLS."""
+    with ThreadingHTTPServer(address, _H2c if name == "h2c" else _Echo) as server:
         server.name = name  # type: ignore[attr-defined]
-        if name == "tls":
+        if name == "tls" or server.server_port == 443:
             tls.make(folder)
             server.socket = tls.context(folder).wrap_socket(server.socket, server_side=True)
         Thread(target=server.serve_forever, daemon=True).start()
@@ -92,11 +93,11 @@ class _UdpEcho(socketserver.BaseRequestHandler):
 
 
 @contextmanager
-def echoing(protocol: str) -> Iterator[int]:
-    """Send back what arrives at a free port of `tcp` or `udp`."""
+def echoing(protocol: str, address: tuple[str, int] = FREE_PORT) -> Iterator[int]:
+    """Send back what arrives at a port of `tcp` or `udp`."""
     kinds = {"tcp": (socketserver.TCPServer, _TcpEcho), "udp": (socketserver.UDPServer, _UdpEcho)}
     kind, handler = kinds[protocol]
-    with kind(("127.0.0.1", 0), handler) as server:
+    with kind(address, handler) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield server.server_address[1]
