@@ -236,7 +236,7 @@ bench-pihole: setup ## Times 100 and 1,000 records in Pi-hole and looks for DNS 
 bench-page: setup ## Times the page of 5,000 hosts, and a search in it, in a real browser; BENCH_HOSTS=5000
 	@$(PY) -m bench.page
 
-bench-pangolin: setup ## Times Pangolin itself as a target against the server alone, in five minutes; BENCH_HOSTS=300
+bench-pangolin: setup ## Times Pangolin itself as a target against the server alone, in eight minutes; BENCH_HOSTS=300 BENCH_ROWS=deploy,import
 	@$(PY) -m bench.pangolin
 
 bench-watch: setup ## Times the watcher from Ingress to object, and measures it when idle; BENCH_HOSTS=1000 BENCH_ROUNDS=30

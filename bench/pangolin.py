@@ -17,11 +17,13 @@ from time import monotonic
 
 from tabulate import tabulate
 
-from bench import commands
+from bench import commands, importing
 from bench.errors import BenchError
+from bench.importing import ImportRun
 from dev import toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.pangolin_api import MEASURED, Pangolin
+from dev.pangolin_api.real import UnfitError
 from dev.toolchain import Toolchain
 from dev.workspace import ROOT, Workspace, workspace
 from pic.settings.stack_file import StackFile
@@ -29,13 +31,14 @@ from pic.settings.stack_file import StackFile
 OUT = ROOT / "bench" / "out" / "pangolin.json"
 NAMESPACE, DOMAIN = "bench", "example.com"
 SERVICES = ("web0", "web1")
-HOSTS, REMOVED = 300, 1_000
+HOSTS, REMOVED, IMPORTED = 300, 1_000, 1_000
+ROWS = ("deploy", "import")
 RATIO = 1.3  # of the time that the server works, at most
 MOST_REQUESTS = 10  # of a run that adds one login; bench/README.md says what each is for
 INGRESSES = f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/ingresses"
 REFUSED = 3
 SSO = "pangolin.ingress.k8s.io/sso"
-ERRORS = (BenchError, ControlPlaneError, toolchain.ToolchainError)
+ERRORS = (BenchError, ControlPlaneError, toolchain.ToolchainError, UnfitError)
 _DIGEST = re.compile(r"--acknowledge ([0-9a-f]+)")
 
 
@@ -207,18 +210,35 @@ def goals(runs: Mapping[str, Run]) -> Iterator[tuple[str, str, str, bool]]:
     yield f"{name}: requests", f"{MOST_REQUESTS}", f"{run.requests}", run.requests <= MOST_REQUESTS
 
 
-def report(runs: Mapping[str, Run]) -> bool:
-    """Print two tables, and return whether every goal is met."""
+def report(runs: Mapping[str, Run], imported: ImportRun | None = None) -> bool:
+    """Print two tables of the rows that were measured, and return whether every goal is met."""
+    cases: dict[str, Run | ImportRun] = {**runs}
+    results = list(goals(runs)) if runs else []
+    if imported:
+        cases[f"import of {imported.resources:,} resources"] = imported
+        results += imported.goals()
     rows = [
         (name, f"{it.seconds:.1f}", f"{it.busy:.1f}", f"{it.requests:,}", f"{it.writes:,}")
-        for name, it in runs.items()
+        for name, it in cases.items()
     ]
     headers = ("case", "seconds", "of the server", "requests", "writes")
     print(tabulate(rows, headers=headers, disable_numparse=True, colalign=("left", *["right"] * 4)))
-    table = [(*row, "met" if met else "NOT MET") for *row, met in goals(runs)]
+    table = [(*row, "met" if met else "NOT MET") for *row, met in results]
     print()
     print(tabulate(table, headers=("goal", "at most", "measured", ""), disable_numparse=True))
-    return all(met for *_, met in goals(runs))
+    return all(met for *_, met in results)
+
+
+def chosen_rows(environment: Mapping[str, str] = os.environ) -> Sequence[str]:
+    """Return the rows that BENCH_ROWS names, or all.
+
+    Raises:
+        BenchError: It names another row.
+    """
+    rows = environment.get("BENCH_ROWS", "").replace(",", " ").split() or ROWS
+    if not set(rows) <= set(ROWS):
+        raise BenchError(f"BENCH_ROWS is {environment['BENCH_ROWS']}; allowed: {', '.join(ROWS)}")
+    return rows
 
 
 def number(variable: str, default: int, environment: Mapping[str, str] = os.environ) -> int:
@@ -235,17 +255,23 @@ def number(variable: str, default: int, environment: Mapping[str, str] = os.envi
 
 def main() -> int:
     """Measure, print and write; return 1 if a goal is not met."""
+    runs: dict[str, Run] = {}
+    imported = None
     try:
         hosts, removed = number("BENCH_HOSTS", HOSTS), number("BENCH_REMOVED", REMOVED)
-        tools = toolchain.resolve_optimised()
-        with open_site(tools) as site:
-            runs = measure(site, hosts, removed)
+        rows, resources = chosen_rows(), number("BENCH_IMPORTED", IMPORTED)
+        if "deploy" in rows:
+            with open_site(toolchain.resolve_optimised()) as site:
+                runs = measure(site, hosts, removed)
+        if "import" in rows:
+            imported = importing.measure(toolchain.resolve(), resources)
     except ERRORS as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
     OUT.parent.mkdir(exist_ok=True)
-    OUT.write_text(json.dumps({name: asdict(run) for name, run in runs.items()}, indent=2) + "\n")
-    met = report(runs)
+    figures = {name: asdict(run) for name, run in {**runs, "import": imported}.items() if run}
+    OUT.write_text(json.dumps(figures, indent=2) + "\n")
+    met = report(runs, imported)
     print(f"\nThe figures are in {OUT.relative_to(ROOT)}.")
     return 0 if met else 1
 

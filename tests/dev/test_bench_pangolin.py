@@ -4,6 +4,7 @@ import pytest
 
 from bench import pangolin
 from bench.errors import BenchError
+from bench.importing import ImportRun
 from bench.pangolin import Run
 
 GOOD = Run(13.0, 10.0, 100, 60, engine=True)
@@ -35,6 +36,21 @@ def test_slow_runs_and_more_requests_do_not_meet_the_goals() -> None:
         ("noop: engine", "yes"),
         ("one: requests", "11"),
     ]
+
+
+def test_an_import_may_take_its_time_and_four_requests_for_each_resource() -> None:
+    good = ImportRun(100, 13.0, 10.0, 2.0, requests=420, writes=0, repeated=0)
+    bad = ImportRun(100, 14.0, 10.0, 2.0, requests=421, writes=1, repeated=1)
+
+    assert pangolin.report({}, good)
+    assert [met for *_, met in bad.goals()] == [False] * 4
+
+
+def test_the_rows_can_be_chosen() -> None:
+    assert pangolin.chosen_rows({}) == pangolin.ROWS
+    assert pangolin.chosen_rows({"BENCH_ROWS": "import"}) == ["import"]
+    with pytest.raises(BenchError, match="deploy, import"):
+        pangolin.chosen_rows({"BENCH_ROWS": "first"})
 
 
 def test_a_run_without_requests_has_no_ratio() -> None:
