@@ -146,7 +146,7 @@ class _Proof:
             after, hosts = _desired(context), {it.host for it in proposed}
             others = sorted((before.keys() | after.keys()) - hosts)
             changed = [it for it in others if before.get(it) != after.get(it)]
-            proved = self._prove(Trial(context.plan, context.snapshot, self._sites), changed)
+            proved = self._prove(Trial(context.plan, context.snapshot, self._sites), after, changed)
             if proved:
                 existing = {it.host for it in self._org.published.resources}
                 return Import(
@@ -161,16 +161,19 @@ class _Proof:
     def _edits(self) -> list[Edit]:
         return [edit for it in self._proposals.values() for edit in it.edits]
 
-    def _prove(self, trial: Trial, changed: Sequence[str]) -> dict[int, Entry]:
+    def _prove(
+        self, trial: Trial, desired: Mapping[str, Resource], changed: Sequence[str]
+    ) -> dict[int, Entry]:
         """Return the entries of the proposals if all pass. Otherwise drop those that fail.
 
         `changed` has the hosts without a proposal that the plan would expose, change or remove.
         """
         edits, proved, failed = {it.host: it.edits for it in self._proposals.values()}, {}, {}
         for number, proposal in self._proposals.items():
+            asked = desired.get(proposal.host)
             try:
                 proposal.check_shared(edits)
-                proved[number] = trial.proved(self._entries[number], proposal)
+                proved[number] = trial.proved(self._entries[number], proposal, asked)
             except CannotMoveError as error:
                 failed[number] = str(error)
         if changed and not failed:

@@ -38,13 +38,19 @@ class Trial:
             for host in [notice.host] if notice.host else notice.hosts:
                 self._warnings[host].append(notice.message)
 
-    def proved(self, entry: Entry, proposal: ProposedMove) -> Entry:
+    def proved(self, entry: Entry, proposal: ProposedMove, asked: Resource | None) -> Entry:
         """Return the entry of a resource with its proposal, and with what the move would change.
+
+        `asked` is the host as its sources ask for it, before the guard has judged it.
 
         Raises:
             CannotMoveError: The plan would hold or refuse the host, or change its access or reach.
         """
         host = proposal.host
+        # A stack reaches a proxy at one port, and a hold would name only the routes behind it.
+        ports = {it.port for it in asked.spec.targets} if asked else set()
+        if ports and ports.isdisjoint(it.port for it in self._lives[host].spec.targets):
+            raise CannotMoveError(f"pic would use port {min(ports)}. Give its target that port")
         if reason := self._held.get(host):
             raise CannotMoveError(f"pic would hold it, because {reason}")
         live, planned, warnings = self._lives[host], self._planned.get(host), self._warnings[host]

@@ -126,7 +126,8 @@ class Destinations:
     def _line(self, target: Backend, key: Key | None) -> str:
         backend = f"Service {'/'.join(key)}" if key else target.ip
         site = sites.site_name(self._published, target.site)
-        return f"{target.path or ''} → {backend}:{target.port} at site {site}".strip()
+        port = f":{target.port}" if target.port else ""
+        return f"{target.path or ''} → {backend}{port} at site {site}".strip()
 
     def _as_planned(self, target: Backend, key: Key | None) -> Backend:
         """Return a target with the address that pic would give it, by which it knows a proxy."""

@@ -74,6 +74,19 @@ def test_a_dormant_annotation_that_would_change_access_stops_the_move(lab, dorma
     assert says(lab.proposed()["a"]["reason"], fact)
 
 
+def test_a_host_at_a_rarer_port_of_a_proxy_is_told_the_port_of_the_others(lab):
+    for word in "abc":
+        lab.ingress(f"red/{word}", word)
+    lab.resource("a", CONTROLLER)
+    lab.resource("b", CONTROLLER)
+    lab.resource("c", CONTROLLER | {"method": "http", "port": 80})
+
+    report = lab.proposed()
+
+    assert [report[word]["outcome"] for word in "abc"] == ["equal", "equal", "stays"]
+    assert says(report["c"]["reason"], "port 443")
+
+
 def test_a_port_does_not_get_the_sites_of_another_port_of_its_service(lab):
     lab.resource("tcp:15432", WEB | {"port": 5432}, WEB | {"port": 5432, "siteId": OFFICE})
     lab.resource("tcp:15433", WEB | {"port": 5433})
