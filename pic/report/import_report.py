@@ -161,10 +161,11 @@ def _short(annotation: str) -> str:
     return annotation.rpartition("/")[2]
 
 
-def next_steps(found: Import, flags: Sequence[str], stack: str) -> list[str]:
+def next_steps(found: Import, flags: Sequence[str], stack: str, *, is_new: bool) -> list[str]:
     """Return the advice and the commands that end a report; nothing without a proposal.
 
     `flags` are those that repeat the import, and `stack` is the one that the user has named.
+    `is_new` says that the commands create a stack.
     """
     if not found.settings:
         return []
@@ -176,6 +177,8 @@ def next_steps(found: Import, flags: Sequence[str], stack: str) -> list[str]:
         "  - Where Flux, Argo CD or Helm manages an object, commit its annotations there. Once a",
         "    host has moved, pic deletes it if its annotations are reverted.",
     ]
+    if is_new and any(it.outcome is Movability.MANAGED for it in found.resources):
+        lines.append("  - You have a stack already. To add to it, run the import in its project.")
     if found.further_hosts:
         lines.append(f"  - The cluster asks for new hosts too: {', '.join(found.further_hosts)}.")
     settings = [f"    --config {shlex.quote(f'{key}={it}')}" for key, it in found.settings.items()]

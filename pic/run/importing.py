@@ -13,8 +13,9 @@ from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
-from pic.model.plan import Resource, Snapshot
-from pic.model.published import PublicResource
+from pic.core.text import visible
+from pic.model.plan import Resource, Snapshot, listed_sites
+from pic.model.published import PublicResource, Published
 from pic.report.import_report import Entry, Import, Movability
 from pic.run import readers, stack_config
 from pic.run.readers import DetailReader, Reading
@@ -58,12 +59,15 @@ def run(
     """Read Pangolin and the cluster, and return all resources with the proved proposals.
 
     Raises:
+        SettingsError: The command line names a site that does not exist.
         PangolinError: Pangolin does not answer, or does not list its resources.
         ClusterError: The cluster has answered once, and then failed.
     """
     settings = request.settings({})
     org = organisation.read(settings, request.environment, progress)
     rows, unread = org.published.resources, dict(org.unread)
+    if "defaultTunnel" in request.given and "sites" not in unread:
+        _check_sites(org.published, settings.default_tunnel)
     try:
         transport = listing.connect(settings, request.environment)
         raw, with_proxies = _read_cluster(transport, settings, find_controllers)
@@ -87,6 +91,12 @@ def run(
     for row in rows:
         proof.add(row, destinations.of(row))
     return replace(proof.result(), unread=unread, sites=sites)
+
+
+def _check_sites(published: Published, tunnel: str) -> None:
+    if unknown := [it for it in listed_sites(tunnel) if not published.site_named(it)]:
+        known = ", ".join(it.nice_id for it in published.sites)
+        raise SettingsError([visible(f"there is no site {unknown[0]}. The sites are {known}")])
 
 
 def _read_cluster(

@@ -71,7 +71,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     flags = ["--stack", options.stack] if options.stack else []
     flags += [word for pair in options.config for word in ("--config", pair)]
-    steps = import_report.next_steps(found, flags, options.stack)
+    steps = import_report.next_steps(found, flags, options.stack, is_new=not stack)
     if options.output == "json":
         print(import_report.render_json(found))
     elif options.output == "yaml":

@@ -132,6 +132,19 @@ def test_it_asks_for_the_url_and_the_organisation(lab):
     assert complains(ended(lab.pic("import")), 2, "--pangolin-url", "--pangolin-org")
 
 
+def test_a_site_that_does_not_exist_is_refused(lab):
+    assert complains(ended(lab.imported("--site", "home,nowhere")), 2, "nowhere", "office")
+
+
+def test_outside_a_project_it_says_that_a_stack_exists_already(lab):
+    lab.resource("a", WEB)
+    before = lab.imported().out
+    lab.resource("b", WEB, columns={"niceId": "pic-prod-0a0a0a0a-7653e4959f8e"})
+
+    assert "stack already" not in before
+    assert "stack already" in lab.imported().out
+
+
 def test_an_unreachable_server_exits_with_5(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     lab = Homelab(tmp_path)
