@@ -41,11 +41,13 @@ class ImportRequest:
         stack: Empty outside a project.
         stored: The settings of the stack file, before they are parsed.
         given: Those of the command line.
+        sites: The sites that the user says end in the cluster; empty for those of the settings.
     """
 
     stack: str
     stored: Mapping[str, object]
     given: Mapping[str, object]
+    sites: str
     environment: Mapping[str, str] = field(repr=False)
 
     def settings(self, proposed: Mapping[str, object]) -> Settings:
@@ -66,8 +68,10 @@ def run(
     settings = request.settings({})
     org = organisation.read(settings, request.environment, progress)
     rows, unread = org.published.resources, dict(org.unread)
-    if "defaultTunnel" in request.given and "sites" not in unread:
-        _check_sites(org.published, settings.default_tunnel)
+    if request.sites and "sites" not in unread:
+        _check_sites(org.published, request.sites)
+        # This is only for finding Services. As a setting, it would move the hosts of a stack.
+        settings = replace(settings, default_tunnel=request.sites)
     try:
         transport = listing.connect(settings, request.environment)
         raw, with_proxies = _read_cluster(transport, settings, find_controllers)

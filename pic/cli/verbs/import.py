@@ -24,7 +24,6 @@ from pic.settings.stack_file import stacks
 _FLAGS = {
     "--pangolin-url": ("pangolinUrl", "URL", "the URL of the Integration API (or PANGOLIN_URL)"),
     "--pangolin-org": ("pangolinOrg", "ID", "the id of the organisation (or PANGOLIN_ORG)"),
-    "--site": ("defaultTunnel", "NAME", "the site that reaches this cluster (default: a guess)"),
 }
 
 
@@ -49,6 +48,13 @@ def add(verbs: common.Verbs) -> None:
             flag, action="append", dest="config", type=as_pair, metavar=metavar, help=summary
         )
     verb.add_argument(
+        "--site",
+        default="",
+        metavar="NAME",
+        help="the site that reaches this cluster, or several with commas (default: those of the"
+        " stack, or a guess)",
+    )
+    verb.add_argument(
         "--output",
         choices=("text", "json", "yaml"),
         default="text",
@@ -63,7 +69,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if not stack and stacks(root):
         stack = stack_config.only_stack(root, environment)
     stored = stack_config.unparsed_settings(root, stack, ()) or {"targets": "pangolin-api"}
-    request = ImportRequest(stack, stored, stack_config.overrides(options.config), environment)
+    given = stack_config.overrides(options.config)
+    request = ImportRequest(stack, stored, given, options.site, environment)
     settings = request.settings({})
     if not (settings.pangolin_url and settings.pangolin_org):
         raise SettingsError(["name your Pangolin with --pangolin-url URL --pangolin-org ID"])
@@ -71,6 +78,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     flags = ["--stack", options.stack] if options.stack else []
     flags += [word for pair in options.config for word in ("--config", pair)]
+    flags += ["--site", options.site] if options.site else []
     steps = import_report.next_steps(found, flags, options.stack, is_new=not stack)
     if options.output == "json":
         print(import_report.render_json(found))

@@ -1,7 +1,6 @@
 """Writes the annotations of proposals into the cluster's objects and into manifests. No I/O."""
 
 import json
-import re
 from collections.abc import Iterable
 from dataclasses import replace
 
@@ -12,11 +11,14 @@ from pic.model.plan import KUBECTL
 from pic.settings.kinds import BY_NAME
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import maps_at, part, word
-from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
+from pic.targets.pangolin_api.importing.proposals import (
+    SECRET_NAME,
+    CannotMoveError,
+    Edit,
+    ProposedMove,
+)
 
 _LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
-# The filters and annotations that can have the value of a header.
-_HEADERS = re.compile(r"header|snippet", re.IGNORECASE)
 
 
 class Objects:
@@ -65,13 +67,14 @@ class Objects:
         return _annotated({**base, "spec": body.get("spec")}, annotations)
 
     def check_printable(self, proposal: ProposedMove) -> None:
-        """Raise a `CannotMoveError` if a manifest of a proposal may have the value of a header."""
+        """Raise a `CannotMoveError` if a manifest of a proposal may show a secret."""
         for edit in (it for it in proposal.edits if self._is_new(it) and not it.spec):
             base = self._base(edit.about, None)
-            if _HEADERS.search(json.dumps([*_annotations(base), base.get("spec")])):
+            has_headers = "header" in json.dumps(base.get("spec")).lower()
+            if has_headers or any(map(SECRET_NAME.search, _annotations(base))):
                 raise CannotMoveError(
-                    f"the manifest of {edit.about.title} would show its headers, which may be"
-                    " secret. Add these annotations, and import again:"
+                    f"the manifest of {edit.about.title} would show headers or annotations that"
+                    " may be secret. Add these annotations, and import again:"
                     f" {json.dumps(edit.annotations)}"
                 )
 

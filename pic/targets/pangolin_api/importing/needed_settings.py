@@ -33,7 +33,8 @@ def of(
     has_controllers = "controllers" in values or settings.controllers
     if settings.host_policy is not None:
         values["hostPolicy"] = _extended(settings.host_policy, hosts)
-    elif has_controllers and settings.tenants is Tenants.MANY:
+    elif "gateways" in values or (has_controllers and settings.tenants is Tenants.MANY):
+        # If the annotation of a new Gateway is reverted, only this keeps its other routes private.
         for resource in (it for it in exposed if not it.port):
             hosts += [(it, resource.host) for it in resource.tenants or [resource.namespace]]
         values["hostPolicy"] = _extended({}, hosts)

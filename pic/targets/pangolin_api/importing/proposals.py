@@ -33,6 +33,8 @@ from pic.targets.pangolin_api.importing.destinations import Destination
 Values = Mapping[str, object]
 _PATH_TYPES = {"exact": "Exact", "regex": "ImplementationSpecific"}
 _SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
+# The names of annotations whose value may be secret, such as a dashboard's key for an API.
+SECRET_NAME = re.compile(r"header|snippet|token|passw|key$", re.IGNORECASE)
 _PLAIN_ITEM = re.compile(r"[\w*][\w*@./ -]*[\w*]")
 
 
@@ -170,7 +172,8 @@ def _opting_in(
     name = next((it.class_name for it in routes if it.class_name in classes), classes[0])
     ingress = routes[0].source
     is_alone = ingress and ingress.hosts == (host,) and len(sources) == 1
-    if not (ingress and is_alone and selection.class_of(ingress) == name):
+    is_printable = ingress and not any(map(SECRET_NAME.search, ingress.annotations))
+    if not (ingress and is_alone and is_printable and selection.class_of(ingress) == name):
         # An Ingress without `http` opts in the whole host, and no other host of those objects.
         about = Ref(names.INGRESS, routes[0].about.namespace, f"pangolin-{host}")
         edits = [Edit(about, annotations, {"ingressClassName": name, "rules": [{"host": host}]})]

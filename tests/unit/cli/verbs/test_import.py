@@ -11,7 +11,7 @@ from pic.targets.pangolin_api.importing.organisation import BATCH
 from tests.histories import doors
 from tests.support.command_line import complains, prints
 from tests.support.fakes import run_pic
-from tests.support.homelab import CONTROLLER, LAST_APPLIED, WEB, Homelab, commands
+from tests.support.homelab import CONTROLLER, LAST_APPLIED, OFFICE, WEB, Homelab, commands
 from tests.support.json_keys import keys
 from tests.support.wording import mask_nice_ids, says
 
@@ -136,6 +136,16 @@ def test_a_site_that_does_not_exist_is_refused(lab):
     assert complains(ended(lab.imported("--site", "home,nowhere")), 2, "nowhere", "office")
 
 
+def test_naming_a_site_does_not_change_the_site_of_a_stack(lab):
+    lab.resource("a", WEB | {"siteId": OFFICE})
+    lab.project()
+
+    report = lab.proposed("--site", "office")
+
+    assert report.document["settings"] == {"takeOver": "a.example.com"}
+    assert "tunnel-name: office" in lab.imported("--site", "office", "--output", "yaml").out
+
+
 def test_outside_a_project_it_says_that_a_stack_exists_already(lab):
     lab.resource("a", WEB)
     before = lab.imported().out
@@ -247,7 +257,7 @@ def test_no_output_has_a_header_a_token_or_a_password(lab, output):
 
     result = lab.imported("--output", output, "--verbose")
 
-    assert "a.example.com,c.example.com" in result.out
+    assert "a.example.com,b.example.com,c.example.com" in result.out
     secrets = value, doors.secret("password", doors.HAND), lab.server.key, "token-of-target"
     assert [it for it in secrets if it in result.out + result.err] == []
     assert not any("blueprint" in it.path for it in lab.server.log)

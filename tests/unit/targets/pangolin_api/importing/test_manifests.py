@@ -69,6 +69,32 @@ def test_a_whole_route_with_the_value_of_a_header_is_left_to_the_user(lab):
     assert [it[1] for it in commands(lab.imported().out)] == ["init", "up"]
 
 
+def test_an_ingress_with_a_key_in_an_annotation_is_opted_in_by_another(lab):
+    secret = {"gethomepage.dev/widget.key": "top-secret", LAST_APPLIED: "{}"}
+    lab.ingress("red/a", "a")["metadata"]["annotations"] = secret
+    lab.resource("a", CONTROLLER)
+
+    report = lab.proposed()
+
+    assert "top-secret" not in str(report.document)
+    assert report["a"]["outcome"] == "equal"
+    assert [it["spec"]["rules"] for it in report.document["manifests"]] == [
+        [{"host": "a.example.com"}]
+    ]
+
+
+def test_a_reverted_annotation_of_a_gateway_exposes_no_other_route(lab):
+    lab.route("red/a", "a")
+    lab.route("red/b", "b")
+    lab.resource("a", GATEWAY)
+    assert lab.move().code == 0
+
+    lab.install_gateway()
+    lab.deploy()
+
+    assert [it["host"] for it in lab.proposed().document["resources"]] == ["a.example.com"]
+
+
 def test_one_manifest_has_all_ports_of_a_service_with_those_that_it_had(lab):
     lab.project(portPolicy={"red": ["tcp:2000"]})
     lab.service("red", "web", {"annotations": {f"{PREFIX}tcp-ports": "2000:80"}})
