@@ -19,7 +19,14 @@ from pic.core.json_values import Raw
 from pic.core.text import visible
 from pic.model.serialise import Json
 
-FILE = "import.yaml"
+# With kubectl's own field manager, applying the old manifest again would remove the annotations.
+MANAGER = "pic-import"
+# What a user must know about a proposed setting.
+_CAVEATS = {
+    "gateways": 'Keep enabled: "false" on the Gateway. Without it, all its routes opt in.',
+    "hostPolicy": "hostPolicy names each host, so add every new host there too.",
+    "allowExternalName": "allowExternalName lets any namespace expose all that a site reaches.",
+}
 
 
 class Flaw(StrEnum):
@@ -139,10 +146,10 @@ def _order(entry: Entry) -> tuple[int, str]:
 def _block(entry: Entry) -> Iterator[str]:
     said = "; ".join(_WORDS[it][0] for it in (*entry.flaws, entry.outcome))
     yield f"{entry.host or entry.name}   {said}"
-    additions = [
-        f"{title}: {' '.join(f'{_short(key)}={it!r}' for key, it in annotations.items())}"
-        for title, annotations in entry.annotations.items()
-    ]
+    additions = []
+    for title, annotations in entry.annotations.items():
+        pairs = (f"{_short(key)}={_one_line(it)!r}" for key, it in annotations.items())
+        additions.append(f"{title}: {' '.join(pairs)}")
     rows: dict[str, Sequence[object]] = {
         "resource": [f"{entry.name} ({entry.nice_id})"],
         "who gets in": [entry.access["sentence"]],
@@ -157,15 +164,22 @@ def _block(entry: Entry) -> Iterator[str]:
         yield from (f"  {label:<12} {it}" for it in values if it)
 
 
+def _one_line(value: str) -> str:
+    """Return the value of an annotation with commas between the items of a block."""
+    return ", ".join(line.removeprefix("- ") for line in value.splitlines())
+
+
 def _short(annotation: str) -> str:
     return annotation.rpartition("/")[2]
 
 
-def next_steps(found: Import, flags: Sequence[str], stack: str, *, is_new: bool) -> list[str]:
+def next_steps(
+    found: Import, flags: Sequence[str], stack: str, file: str, *, is_new: bool
+) -> list[str]:
     """Return the advice and the commands that end a report; nothing without a proposal.
 
     `flags` are those that repeat the import, and `stack` is the one that the user has named.
-    `is_new` says that the commands create a stack.
+    `file` gets the manifests. `is_new` says that the commands create a stack.
     """
     if not found.settings:
         return []
@@ -174,8 +188,9 @@ def next_steps(found: Import, flags: Sequence[str], stack: str, *, is_new: bool)
         "Before the move:",
         "  - If a blueprint has one of these hosts, take the host out of it. Otherwise Pangolin",
         "    creates a second resource for the host.",
-        "  - Where Flux, Argo CD or Helm manages an object, commit its annotations there. Once a",
-        "    host has moved, pic deletes it if its annotations are reverted.",
+        "  - Commit the manifests with your others, above all if Flux, Argo CD or Helm manages the",
+        "    objects. Once a host has moved, pic deletes it if its annotations are reverted.",
+        *(f"  - {it}" for key, it in _CAVEATS.items() if key in found.settings),
     ]
     if is_new and any(it.outcome is Movability.MANAGED for it in found.resources):
         lines.append("  - You have a stack already. To add to it, run the import in its project.")
@@ -185,7 +200,8 @@ def next_steps(found: Import, flags: Sequence[str], stack: str, *, is_new: bool)
     lines += ["", "To move them, run:"]
     if found.manifests:
         again = wording.command("import", shlex.join([*flags, "--output", "yaml"]))
-        lines += [f"  {again} > {FILE}", f"  kubectl apply --server-side -f {FILE}"]
+        lines.append(f"  {again} > {file}")
+        lines.append(f"  kubectl apply --server-side --field-manager {MANAGER} -f {file}")
     lines += [
         *(f"{it} \\" for it in (f"  {wording.command('init', named)}", *settings[:-1])),
         settings[-1],

@@ -90,7 +90,11 @@ def real_server(real: Real, stack: ExitStack, folder: Path) -> Server:
     stack.callback(real.clear)
 
     def visit(host: str, path: str) -> str:
-        return f"echoes: {proxy.echoes(host)}" if host == PORT else proxy.visit(host, path)
+        if host == PORT:
+            return f"echoes: {proxy.echoes(host)}"
+        answer = proxy.visit(host, path)
+        # Traefik answers either way if the tunnel closes a connection to a Service that is gone.
+        return "502" if answer == "500" else answer
 
     return Server(real.url, real.key, Dashboard(real.ask, real.org, site, other_site), visit)
 
@@ -179,6 +183,15 @@ def fields(cluster: ControlPlane) -> set[tuple[object, ...]]:
     return found
 
 
+def last_applied(cluster: ControlPlane) -> str:
+    """Return the manifests that a plain `kubectl apply` has applied."""
+    key = "kubectl.kubernetes.io/last-applied-configuration"
+    kinds = "ingresses,services,httproutes,gateways"
+    listed = json.loads(cluster.kubectl("get", kinds, "--all-namespaces", "--output=json"))
+    found = (it["metadata"].get("annotations", {}).get(key) for it in listed["items"])
+    return "".join(filter(None, found))
+
+
 def by_host(printed: str) -> dict[str, Any]:
     return {word(it["host"]) or it["name"]: it for it in json.loads(printed)["resources"]}
 
@@ -191,7 +204,10 @@ def test_the_printed_commands_move_the_hosts_and_visitors_notice_only_what_was_n
 
     report, _, commands = shell(command).partition("To move them, run:\n")
     first = by_host(shell(f"{command} --quiet --output json"))
+    earlier = last_applied(cluster)
     shell(commands)
+    # Whoever applies the old manifests again must not take the annotations away.
+    cluster.kubectl("apply", "--filename=-", input=earlier)
     second = by_host(shell("pic import --quiet --output json"))
 
     assert {host for host, it in first.items() if it["outcome"] == "stays"} == STAYING

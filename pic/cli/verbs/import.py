@@ -40,7 +40,7 @@ def add(verbs: common.Verbs) -> None:
         "This changes nothing, and needs no project. pic reads the key from PANGOLIN_API_KEY. In a"
         " project, pic uses the settings of the stack. Without a cluster, it proposes nothing.",
         f"  {pic} import --pangolin-url https://api.example.com --pangolin-org home\n"
-        f"  {pic} import --output yaml > {import_report.FILE}",
+        f"  {pic} import --output yaml > import.yaml",
     )
     for flag, (key, metavar, summary) in _FLAGS.items():
         as_pair = f"{key}={{}}".format
@@ -79,7 +79,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     flags = ["--stack", options.stack] if options.stack else []
     flags += [word for pair in options.config for word in ("--config", pair)]
     flags += ["--site", options.site] if options.site else []
-    steps = import_report.next_steps(found, flags, options.stack, is_new=not stack)
+    steps = import_report.next_steps(found, flags, options.stack, _new_file(), is_new=not stack)
     if options.output == "json":
         print(import_report.render_json(found))
     elif options.output == "yaml":
@@ -88,6 +88,16 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # The commands are copied, so they are not wrapped.
         print(screen.wrapped(import_report.render_text(found), sys.stdout), "", *steps, sep="\n")
     return 0
+
+
+def _new_file() -> str:
+    """Return a name for the manifests under which no earlier import has saved its own."""
+    name, number = "import.yaml", 1
+    # The shell has already made an empty file if this run writes into it.
+    while Path(name).exists() and Path(name).stat().st_size:
+        number += 1
+        name = f"import-{number}.yaml"
+    return name
 
 
 def _controllers(transport: Transport, settings: Settings) -> list[ControllerEntry]:

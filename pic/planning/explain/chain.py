@@ -185,8 +185,8 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
     """
     stop = explained.stop
     wants_record = explained.records or explained.unserved_dns_sources
-    if wants_record and explained.resource is None and not stop.message:
-        return  # the host asks only for a local DNS record
+    if (wants_record or explained.is_foreign) and explained.resource is None and not stop.message:
+        return  # the host asks only for a local DNS record, or others manage it
     if explained.failure:
         message = " ".join(explained.failure.split())
         yield Step(Link.RESOURCE, State.BROKEN, message, reason=Reason.HOST_FAILED)

@@ -85,7 +85,8 @@ def entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> Iterato
             yield _fact(fact)
     if explained.kind.object_kind and (shown := explained.live or explained.resource):
         yield "object", f"{explained.kind.object_kind} {'/'.join(shown.key)}"
-    if explained.entry:
+    # The register calls a host removed that has left pic, and is still in Pangolin.
+    if explained.entry and not explained.is_foreign:
         yield "since", _since(explained.entry)
     yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
 

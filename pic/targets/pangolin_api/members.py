@@ -49,8 +49,8 @@ def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
 
 
 def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
-    listed = ", ".join(known[:_MOST_NAMES]) or "none"
-    return f"{annotation} names {name}, but {why}. Create it, or use one of {listed}"
+    others = f", or use one of {', '.join(known[:_MOST_NAMES])}" if known else ""
+    return f"{annotation} names {name}, but {why}. Create it{others}"
 
 
 def canonical(access: Access, published: Published | None) -> Access:

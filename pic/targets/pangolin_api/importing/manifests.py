@@ -8,6 +8,7 @@ from pic.core import lists
 from pic.core.json_values import Raw
 from pic.model.notices import Ref
 from pic.model.plan import KUBECTL
+from pic.report.import_report import MANAGER
 from pic.settings.kinds import BY_NAME
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import maps_at, part, word
@@ -59,8 +60,8 @@ class Objects:
         if spec:
             return {**base, "spec": spec}
         annotations = dict(_annotations(body))
-        managers = [it.get("manager") for it in maps_at(body, "metadata", "managedFields")]
-        if not annotations.pop(_LAST_APPLIED, "") and KUBECTL not in managers:
+        managers = {word(it, "manager") for it in maps_at(body, "metadata", "managedFields")}
+        if not annotations.pop(_LAST_APPLIED, "") and managers.isdisjoint((KUBECTL, MANAGER)):
             return base
         if labels := part(body, "metadata", "labels"):
             metadata["labels"] = labels

@@ -93,8 +93,8 @@ def propose(live: LiveResource, destination: Destination, settings: Settings) ->
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
     if outside := [it.ip for it in targets if it.ip not in destination.services]:
         raise CannotMoveError(
-            f"pic cannot match {outside[0]} to one Service. If its site ends in this cluster, name"
-            " it with --site. Otherwise see"
+            f"pic cannot match {outside[0]} to one Service. If it is one, name its site with"
+            " --site. Otherwise see"
             f" {wording.command('help')} migrating#a-machine-outside-the-cluster"
         )
     services = [destination.services[it.ip] for it in targets]

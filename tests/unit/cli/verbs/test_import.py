@@ -146,6 +146,16 @@ def test_naming_a_site_does_not_change_the_site_of_a_stack(lab):
     assert "tunnel-name: office" in lab.imported("--site", "office", "--output", "yaml").out
 
 
+def test_the_commands_keep_the_manifests_of_an_earlier_import(lab):
+    lab.resource("a", WEB)
+    (lab.folder / "import.yaml").write_text("kind: Ingress")
+    (lab.folder / "import-2.yaml").touch()
+
+    again, apply, *_ = commands(lab.imported().out)
+
+    assert again[-1] == apply[-1] == "import-2.yaml"
+
+
 def test_outside_a_project_it_says_that_a_stack_exists_already(lab):
     lab.resource("a", WEB)
     before = lab.imported().out

@@ -10,6 +10,7 @@ OPTED = {f"{PREFIX}enabled": "true", f"{PREFIX}sso": "false"}
 BY_KUBECTL = [
     {"annotations": {"team": "shop", LAST_APPLIED: "{}"}},
     {"annotations": {"team": "shop"}, "managedFields": [{"manager": "kubectl"}]},
+    {"annotations": {"team": "shop"}, "managedFields": [{"manager": "pic-import"}]},
 ]
 
 
@@ -27,7 +28,7 @@ def test_an_object_of_another_manager_gets_only_the_annotations(lab):
     ]
 
 
-@pytest.mark.parametrize("metadata", BY_KUBECTL, ids=["client side", "server side"])
+@pytest.mark.parametrize("metadata", BY_KUBECTL, ids=["client side", "server side", "an import"])
 def test_an_object_that_kubectl_has_applied_is_whole(lab, metadata):
     body = lab.ingress("red/a", "a")
     body["metadata"] |= metadata | {"labels": {"app": "shop"}}
