@@ -46,6 +46,7 @@ class Proxies:
         self._before, self._led, self._settled, self._may_open = {}, {}, {}, set()
         # The public hosts that pic may have blocked for a lost login.
         self._suspended = set()
+        self._reach = {}
 
     def paused(self, hours):
         self._consents.paused(hours)
@@ -62,6 +63,7 @@ class Proxies:
             record, renamed = self._referee.records[host], self._renamed(host)
             record.is_displaced = bool(renamed)
             self._led[host] = serving.proxies_at([*self._whole_targets(host), *renamed])
+            self._reach[host] = reach.live(self._server.routes, host)
             self._consents.deploying(self._referee.cases[host])
             if host in self._settled and record.excuse(
                 Excuse.MEMORY_LOST, applies=bool(record.lost)
@@ -120,6 +122,11 @@ class Proxies:
         return serving.served_at(self._tenants, case, sight)
 
     def _begun(self, case, sight):
+        # A take-over that was killed has marked the resource, and has not changed its targets.
+        if self._reach[case.host] and self._reach[case.host] == reach.live(
+            self._server.routes, case.host
+        ):
+            return
         for proxy in sorted(serving.proxies_at(sight.targets).keys() - self._led[case.host].keys()):
             self._met["a host begins to lead to a proxy"] += 1
             for cause, detail in self._exposed(case, sight, proxy):

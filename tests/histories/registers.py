@@ -74,6 +74,8 @@ class Registers:
         """Only the state of a complete run can stand in for a hidden register."""
         if self.is_hidden and stack in self._stateless | self._unfinished:
             self.forget(stack, "both")
+            # The run cannot write a register, so the state gets no copy for any host.
+            self._unrecorded[stack].update(self._referee.records)
 
     def deployed(self, stack, result, before, held):
         """Note the end of a deployment, with the sights and the held changes from before it."""
@@ -99,5 +101,5 @@ class Registers:
         referee = self._referee
         yield from (host for host, _ in referee.holds.of(stack) - held)
         for host, sight in referee.sights.items():
-            if referee.records[host].edited or (sight.lives and sight != before[host]):
+            if referee.records[host].edited or sight != before[host]:
                 yield host

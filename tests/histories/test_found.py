@@ -15,6 +15,7 @@ from tests.histories.steps import (
     Forbid,
     Gateway,
     HideRegister,
+    Kill,
     Local,
     Lose,
     MoveRegister,
@@ -632,7 +633,7 @@ FOUND = {
         Edit("a", "sso", value=True),
         Up(acknowledge="a"),
     ],
-    "a host that only the state remembers can be switched off": [
+    "no owner is known while a rebuilt cluster hides the register": [
         Set({"tenants": "one"}),
         Apply("red/a", annotations=BLOCK, through=True),
         Up(),
@@ -674,6 +675,38 @@ FOUND = {
         Up(),
         Delete("red/a"),
         Settle(),
+    ],
+    "a host that is held at an unread proxy keeps its warning": [
+        Set({"maxRetargeted": 0, "hostPolicy": {"red": ("*.example.com",)}}),
+        Local("blue", "a", "plain"),
+        Apply("red/a", through=True),
+        Up(acknowledge="all"),
+        Apply("red/a"),
+        Up(),
+    ],
+    "an approval beside a login that a rule skips does not cover everyone": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Local("blue", "a", "plain"),
+        Apply("red/a", {"sso-roles": "Ops", "rules": "- allow cidr 10.0.0.0/8"}, through=True),
+        Up(acknowledge="a"),
+        Apply("red/a", through=True),
+        Up(acknowledge="all"),
+    ],
+    "a host that is removed while the register is hidden is not reserved": [
+        Apply("red/b", annotations={"sso": "true"}),
+        Up(),
+        HideRegister(),
+        Rebuild(),
+        Up(acknowledge="all"),
+        Apply("red/b"),
+        Up(),
+    ],
+    "a killed take-over exposes no route that the old targets did not": [
+        Local("blue", "a", "plain"),
+        Create("a", targets=("/admin controller.red.svc.cluster.local:443",)),
+        Apply("red/a", annotations={"sso": "true"}),
+        Kill(1),
+        Up(take_over="a"),
     ],
 }
 

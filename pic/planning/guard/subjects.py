@@ -721,8 +721,7 @@ def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
     from pic.planning.hosts.proxies.virtual_hosts import mark_of  # noqa: PLC0415 - few runs need it
 
     entry = host.entry
-    # Only an entry from a register has a start time. The state does not remember sources.
-    if host.is_awaited or not entry.since or source.owner.entry == entry.source:
+    if host.is_awaited or source.owner.entry == entry.source:
         return True
     return entry.proxy is not None and mark_of(source.about) in entry.proxy.sources
 

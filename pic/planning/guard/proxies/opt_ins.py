@@ -11,7 +11,7 @@ from pic.core import wording
 from pic.model import reach
 from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Ref
-from pic.model.policy import AccessPolicy, declared
+from pic.model.policy import AccessLevel, AccessPolicy, declared
 from pic.model.proxies import MatchKind
 from pic.model.reach import PathRoute
 from pic.model.widening import widenings
@@ -149,13 +149,16 @@ def _options(route: ProxyRoute) -> IngressOptions:
 def _exposed(served: ServedObject, policy: AccessPolicy, words: str) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
-    An approval that was given while the host kept strangers out does not cover them.
+    An approval that was given while the host kept strangers out does not cover them. Nor does
+    one for the few whom a rule lets skip the login cover everyone.
     """
     written = served.routes[0].annotations.items()
     annotated = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
     approvals = approval_tokens(served.routes, *annotated)
     if strangers.can_enter(policy):
         approvals |= approval_tokens(served.routes, *annotated, "strangers")
+    if policy.level is AccessLevel.PUBLIC:
+        approvals |= approval_tokens(served.routes, *annotated, "everyone")
     token = token_for(served.about, *sorted(served.paths), *annotated)
     return ExposedItem(token, approvals, served.about.title, words)
 

@@ -373,6 +373,10 @@ class SharedHostGuard:
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
             host, about = resource.host, self._about(resource)
+            # Planning has not looked at a proxy that a host only stays at.
+            if host not in self._sources_by_host and host in self._hosts.planned:
+                policy = self._policy(resource)
+                self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
             if loss := offers.of(host, Verdict.WEAKENED):
                 text = f"{loss.reason}, and Pangolin lets strangers into {host}"
                 self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, loss))

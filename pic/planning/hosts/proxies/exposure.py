@@ -71,7 +71,7 @@ class ProxyExposure:
             return self._refused(
                 merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
             )
-        self._log.put(*_filter_notices(virtual_host, policy, sources[0]))
+        self._log.put(*filter_notices(virtual_host, policy, sources[0]))
         return merged
 
     def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
@@ -157,9 +157,7 @@ def _route_notices(
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 
-def _filter_notices(
-    virtual_host: VirtualHost, policy: AccessPolicy, about: Ref
-) -> Iterator[Notice]:
+def filter_notices(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
     """Yield notices on filters that need no approval, and on lists that may refuse the tunnel.
 
     An *unlisted* annotation has the proxy's prefix, but pic does not know it. A blocked host gets
