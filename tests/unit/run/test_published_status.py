@@ -67,7 +67,7 @@ def test_a_probe_checks_the_rules_that_others_have_set(
 
     is_open = access == "public"
     assert (row.access, row.readiness is ReadyState.ERROR) == (access, is_open)
-    assert says(row.message, "allow path *" if is_open else "deny path *")
+    assert says(row.message, "allow path /*" if is_open else "deny path /*")
 
 
 def test_a_report_after_a_run_knows_the_hosts_that_the_run_has_added(publisher: Publisher) -> None:
