@@ -153,6 +153,11 @@ class Holds:
         settings, owner = case.settings, strict.owner
         if case.host in PORTS and case.host not in settings["portPolicy"].get(owner, ()):
             return
+        # A Service that asks for a protection closes all its ports, also one that it has dropped.
+        if case.host in PORTS and {"sso", "block-access"} & {
+            *self._tenants.services.get(owner, ())
+        }:
+            return
         # Whatever is still asked for is closed, moved or made anew.
         if case.asks:
             return

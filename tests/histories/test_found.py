@@ -708,6 +708,34 @@ FOUND = {
         Kill(1),
         Up(take_over="a"),
     ],
+    "a blocked host remembers the login of the proxy that it would leave": [
+        Apply("red/a", route="gateway"),
+        Filter("red/a", "login"),
+        Up(),
+        Target("routes"),
+        Apply("red/a2", annotations={"visibility": "private"}),
+        Settle(),
+    ],
+    **{
+        f"a host that is held at its proxy loses the login there, with {mode}": [
+            Set({"foreignProtection": mode}),
+            Apply("red/a", route="gateway"),
+            Filter("red/a", "login"),
+            Up(),
+            Target("routes"),
+            Filter("red/a", "harmless"),
+            Up(),
+            Status(),
+        ]
+        for mode in ("warn", "hold")
+    },
+    "a blocked Service closes a port that it no longer lists": [
+        Set({"maxRemovals": 0}),
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Ports("red", {"udp-ports": "15353:53", "block-access": "true"}),
+        Up(),
+    ],
 }
 
 

@@ -126,12 +126,22 @@ class SharedHostGuard:
             self.changes.append(unapproved.change(host, "blocked"))
         elif unapproved.items and not planned.spec.http.block_access:
             self.offers.append(unapproved.change(host, ""))
-        is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.lost)
-        if is_by_owner and self._is_strict and self._can_block:
+        if self._blocks(logins, unapproved):
             self.changes.append(logins.change(host))
             self._without_login.add(host.id)
         elif logins.lost:
             self.offers.append(logins.change(host))
+
+    def _blocks(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
+        """Say whether a lost login blocks its host, which only that of an owner's route does."""
+        is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.lost)
+        return is_by_owner and self._is_strict and self._can_block
+
+    def _only_stays(self, host: str, virtual_host: VirtualHost) -> bool:
+        """Say whether a hold keeps a host at a proxy that its sources leave, and nobody judged."""
+        planned = self._hosts.planned.get(host)
+        wanted = planned and self._virtual_hosts.at(planned)
+        return bool(planned) and not (wanted and wanted.proxy.address == virtual_host.proxy.address)
 
     def _is_live_behind(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
         """Say whether a host is live, and its backend already is this virtual host's proxy."""
@@ -251,22 +261,41 @@ class SharedHostGuard:
             if planned and self._entry(planned) is self._entry(resource):
                 approved |= tokens[host]
             if virtual_host := self._virtual_hosts.at(resource):
-                unapproved = self._unapproved(resource, virtual_host, approved)
-                logins = self._logins(resource, virtual_host)
-                is_login_lost = bool(logins.lost) and logins.token not in approved
-                builder.resources[host] = replace(
-                    resource,
-                    shared=self._shared(resource, virtual_host, approved),
-                    proxy=logins.added_to(
-                        self._proxy_entry(resource, unapproved), is_login_lost=is_login_lost
-                    ),
-                )
-                self._block(builder, unapproved, is_reported=host in held_for_sharing)
-                if is_login_lost and host in self._without_login and self._can_block:
-                    self._withhold(builder, resource)
+                builder.resources[host] = resource
+                self._settle(builder, virtual_host, approved, is_reported=host in held_for_sharing)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+
+    def _settle(
+        self,
+        builder: PlanBuilder,
+        virtual_host: VirtualHost,
+        approved: set[str],
+        *,
+        is_reported: bool,
+    ) -> None:
+        """Do so for one host behind a proxy. `is_reported` is as in `_block`."""
+        host = virtual_host.host
+        resource = builder.resources[host]
+        unapproved = self._unapproved(resource, virtual_host, approved)
+        logins = self._logins(resource, virtual_host)
+        is_login_lost = bool(logins.lost) and logins.token not in approved
+        builder.resources[host] = replace(
+            resource,
+            shared=self._shared(resource, virtual_host, approved),
+            proxy=logins.added_to(
+                self._proxy_entry(resource, unapproved), is_login_lost=is_login_lost
+            ),
+        )
+        # The register makes the entry of a withheld host from this, so it must have the proxy too.
+        if withheld := builder.withheld.get(host):
+            builder.withheld[host] = replace(withheld, resource=builder.resources[host])
+        self._block(builder, unapproved, is_reported=is_reported)
+        if self._only_stays(host, virtual_host) and self._blocks(logins, unapproved):
+            self._without_login.add(host)
+        if is_login_lost and host in self._without_login and self._can_block:
+            self._withhold(builder, resource)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
         """Return a held resource with its live owners and labels, if only they show its Gateway.
@@ -373,13 +402,14 @@ class SharedHostGuard:
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
             host, about = resource.host, self._about(resource)
-            # Planning has not looked at a proxy that a host only stays at.
-            if host not in self._sources_by_host and host in self._hosts.planned:
-                policy = self._policy(resource)
+            loss = offer = offers.of(host, Verdict.WEAKENED)
+            if self._only_stays(host, virtual_host):
+                policy, logins = self._policy(resource), self._logins(resource, virtual_host)
                 self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
-            if loss := offers.of(host, Verdict.WEAKENED):
+                loss = logins.change(self._hosts.known[host]) if logins.lost else None
+            if loss:
                 text = f"{loss.reason}, and Pangolin lets strangers into {host}"
-                self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, loss))
+                self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer))
             offer = offers.of(host, Verdict.SHARED)
             # A host that has to stay at its old proxy has no offer, and still exposes its routes.
             if offer is None and not resource.held:
