@@ -77,6 +77,7 @@ def test_a_first_host_policy_allows_the_hosts_that_the_stack_has(lab):
 
 
 def test_a_setting_that_would_wake_a_dormant_opt_in_is_not_proposed(lab):
+    lab.project(hostPolicy={"red": ["*.example.com"]})
     lab.route("red/a", "a")
     lab.route("red/internal", "internal", enabled="true")
     lab.resource("a", GATEWAY)

@@ -225,7 +225,7 @@ def test_the_import_proposes_a_provider_only_by_its_name_and_with_sso(
         server.alter = without_providers
     stored = {"targets": "pangolin-api", "pangolinUrl": server.url, "pangolinOrg": "home"}
     stored["registerNamespace"] = REGISTER_NAMESPACE
-    request = importing.ImportRequest("", stored, {}, publisher.environment)
+    request = importing.ImportRequest("", stored, {}, "", publisher.environment)
 
     [entry] = importing.run(request, lambda *_: [], print).resources
 
