@@ -135,7 +135,8 @@ def test_requests_succeed_again_when_one_of_two_sites_ends(site, end, name):
     proxy = replace(Proxy.of(name=f"PANGOLIN_TEST_{name}"), patience=5)
 
     def online() -> list[str]:
-        return [it["niceId"] for it in site.real.rows("sites") if it["online"]]
+        listed = site.api("GET", f"/org/{site.real.org}/sites")["sites"]
+        return [it["niceId"] for it in listed if it["online"]]
 
     # A newt that has just started counts as online only after its first ping.
     until(lambda: len(online()) > 1, "two sites are online", 90, longest_pause=1)
