@@ -216,7 +216,11 @@ class _Proof:
         readings = self._org.published.readings
         details = DetailReader(self._request.environment, recent=readings, reader=self._org.reader)
         config = stack_config.of(self._request.stack or "import", settings)
-        return gather(config, Reading(readers.assembled(raw), self._transport, details))
+        context = gather(config, Reading(readers.assembled(raw), self._transport, details))
+        # A plan goes on without Pangolin, but then it proves nothing.
+        if unanswered := context.snapshot.hosts_unread:
+            raise unanswered.error
+        return context
 
 
 def _desired(context: RunContext) -> dict[str, Resource]:

@@ -2,6 +2,8 @@
 
 import pytest
 
+from pic.core.errors import PangolinError
+from pic.targets.pangolin_api import host_reading
 from tests.support.homelab import CONTROLLER, GATEWAY, WEB, Homelab, full
 from tests.support.wording import says
 
@@ -149,3 +151,16 @@ def test_a_stack_of_an_operator_gets_no_proposal(lab):
     lab.resource("a", WEB)
 
     assert says(lab.proposed()["a"]["reason"], "pic:targets")
+
+
+def test_a_server_that_fails_during_the_proof_exits_with_5(lab, monkeypatch):
+    def fail(*_):
+        raise PangolinError("no answer")
+
+    lab.resource("a", WEB)
+    monkeypatch.setattr(host_reading, "answered", fail)
+
+    result = lab.imported()
+
+    assert (result.code, result.out) == (5, "")
+    assert "no answer" in result.err
