@@ -132,14 +132,14 @@ class Ownership:
         name_label = live.labels.get(names.NAME_LABEL, "")
         # With pic:ownerReferences false, only the labels name the owner.
         uid_label = live.labels.get(names.UID_LABEL, "")
-        expected_name = names.object_name(
-            live.namespace, owner.name if owner else name_label, live.host
-        )
+        # An object keeps its name when another source takes its host, and a long name is cut.
+        in_name = live.name.removeprefix(f"pic-{live.namespace}-").rpartition("-")[0]
+        sources = in_name, owner.name if owner else name_label
         return (
             live.labels.get(names.STACK_ID_LABEL, "") == self.stack_id
             and bool(uid_label)
             and (owner is None or names.label_value(owner.uid) == uid_label)
-            and live.name == expected_name
+            and any(live.name == names.object_name(live.namespace, it, live.host) for it in sources)
         )
 
     def _of_stack(self, label: str, stack_id: str) -> OwnerKind:

@@ -100,12 +100,13 @@ WRITTEN = written()
         (replace(WRITTEN, name="x"), False),
         (replace(WRITTEN, host="b.example.com"), False),
         (replace(WRITTEN, namespace="team"), False),
-        (replace(WRITTEN, owners=(Owner("prod", "other", "uid-1"),)), False),
         (replace(WRITTEN, owners=(Owner("prod", "web", "uid-2"),)), False),
         (replace(WRITTEN, owners=(), labels={**WRITTEN.labels, UID_LABEL: ""}), False),
-        (replace(WRITTEN, owners=(), labels={**WRITTEN.labels, NAME_LABEL: "other"}), False),
-        # The label has only a part of the name, so the name of the object does not follow from it.
-        (replace(written(LONG), owners=()), False),
+        # An object keeps its name when its host passes to another Ingress.
+        (replace(WRITTEN, owners=(Owner("prod", "other", "uid-1"),)), True),
+        (replace(WRITTEN, owners=(), labels={**WRITTEN.labels, NAME_LABEL: "other"}), True),
+        # The label has only a part of this name.
+        (replace(written(LONG), owners=()), True),
     ],
 )
 def test_03_only_an_object_with_id_uid_owner_and_name_is_one_that_pic_could_have_made(
