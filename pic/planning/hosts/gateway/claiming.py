@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
-from itertools import chain
+from itertools import chain, product
 from typing import NamedTuple
 
 from pic.core import wording
@@ -328,15 +328,13 @@ class RouteClaims:
         for each host that cannot be exposed.
         """
         gateway, gateway_settings = listener.gateway.source, listener.entry
-        inherited, gateway_options = self._defaults.get(gateway.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
             route.source,
-            annotations={**inherited, **self._annotations(route.source, listener)},
+            annotations=self._annotations(route.source, listener),
             rules=tuple(Rule(host, paths) for host in by_host),
-            denials=_denials(gateway_options),
         )
-        options, errors = route_options(source, gateway_options, self._settings), {}
+        (source, options, inherited), errors = self._inheriting(source, gateway), {}
         if gateway_settings.target is GatewayTarget.ROUTES:
             errors = dict(self._host_errors(route, by_host))
             options = direct.options(options, route.spec, gateway_settings, self._snapshot.schema)
@@ -353,6 +351,16 @@ class RouteClaims:
             errors=errors,
             inherited=inherited,
         )
+
+    def _inheriting(
+        self, route: Ingress, gateway: Ingress | None
+    ) -> tuple[Ingress, IngressOptions, Mapping[str, str | None]]:
+        """Return a route with its Gateway's defaults, what both ask for, and those defaults."""
+        inherited, asked = self._defaults.get(gateway and gateway.key, ({}, annotations.NO_OPTIONS))
+        route = replace(
+            route, annotations={**inherited, **route.annotations}, denials=_denials(asked)
+        )
+        return route, route_options(route, asked, self._settings), inherited
 
     def _annotations(self, source: Ingress, listener: AttachedListener) -> Mapping[str, str | None]:
         """Return the annotations of a route that count at a listener.
@@ -463,7 +471,11 @@ class RouteClaims:
             # The route should be protected, so it also stops a new host that another source claims.
             # Otherwise that host would be public until the next run.
             kept = dict(self._claimed_by_others(route.source, detached_hostnames)) | kept
-        yield from self._keeping_claims(route, detached_hostnames, kept, problem)
+        self._report_detached(route, detached_hostnames, kept, problem)
+        # A Gateway protects the hosts of a route also while it refuses that route.
+        for host, gateway in product(kept, refusing_gateways or [None]):
+            source, options, _ = self._inheriting(kept[host], gateway)
+            yield from self._reader.holding(Selected(source, options, "", ""), host, problem)
 
     def _claimed_by_others(
         self, source: Ingress, detached_hostnames: Sequence[str]
@@ -489,18 +501,17 @@ class RouteClaims:
             return source.namespace in tenants and _protects(source)
         return source.namespace in tenants or not tenants
 
-    def _keeping_claims(
+    def _report_detached(
         self,
         route: _Route,
         detached_hostnames: Sequence[str],
-        kept: Mapping[str, Ingress],
+        kept: Collection[str],
         problem: Problem,
-    ) -> Iterator[Claim]:
-        """Warn about a detached route, and yield a claim that keeps each host in `kept` as it is.
+    ) -> None:
+        """Warn about a detached route, which keeps the hosts in `kept` as they are.
 
-        `kept` maps each host to the copy of the route that claims it. `problem` says why no
-        listener takes `detached_hostnames`. A hostname that matches no kept host is recorded as
-        refused.
+        `problem` says why no listener takes `detached_hostnames`. A hostname that matches no kept
+        host is recorded as refused.
 
         A route with nothing to keep and no Gateway in `pic:gateways` is only recorded as ignored.
         """
@@ -526,8 +537,6 @@ class RouteClaims:
         for name in detached_hostnames:
             if not any(covers(name, host) for host in kept):
                 self._reader.refused.append(RefusedClaim(source, name, problem))
-        for host, route_copy in kept.items():
-            yield from self._reader.holding(replace(selected, ingress=route_copy), host, problem)
 
     def _live_hosts(
         self, route: _Route, detached_hostnames: Sequence[str], exclusions: Sequence[Exclusion]
