@@ -266,6 +266,12 @@ class SharedHostGuard:
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+        # A withheld host that is not published gets an entry too, which must forget nothing.
+        for host in builder.withheld.keys() - builder.resources.keys():
+            withheld, last = builder.withheld[host], self._request.memory.last_entry(host)
+            shared = tuple(sorted(self._approved(withheld.resource) | tokens[host]))
+            resource = replace(withheld.resource, shared=shared, proxy=last and last.proxy)
+            builder.withheld[host] = replace(withheld, resource=resource)
 
     def _settle(
         self,
