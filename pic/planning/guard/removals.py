@@ -25,6 +25,7 @@ def beyond_limits(
     entries: Collection[HostEntry | RecordEntry],
     memory: Memory,
     live: Mapping[str, int],
+    returning: Collection[str] = (),
 ) -> list[Removal]:
     """Return the removals that exceed a limit, and so must be held.
 
@@ -36,8 +37,9 @@ def beyond_limits(
         entries: The register's entries of the same kind.
         memory: Has the limits and the time.
         live: How many of that kind each namespace has live. It counts if the register has fewer.
+        returning: What the run asks for. The earlier removal of that no longer counts.
     """
-    names = {removal.name for removal in removals}
+    names = {*returning, *(removal.name for removal in removals)}
     removed_earlier = Counter(
         _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in names
     )

@@ -250,7 +250,9 @@ class Verdicts:
         subjects, memory = self._subjects, self._request.memory
         new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
         over_limit = set(
-            removals.beyond_limits(new_removals, subjects.entries, memory, subjects.live_counts)
+            removals.beyond_limits(
+                new_removals, subjects.entries, memory, subjects.live_counts, subjects.planned
+            )
         )
         # Count again without the earlier removals, to find what waiting would not let through.
         not_gone = [it for it in subjects.entries if not it.gone]
