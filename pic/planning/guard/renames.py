@@ -12,6 +12,7 @@ from pic.model import reach, servers
 from pic.model.backends import Backend
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.policy import OPEN
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.desired import Desired
 from pic.planning.guard import server_names
@@ -19,7 +20,7 @@ from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import mark_of
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.ownership.next_register import with_protection_by_others
 
 
@@ -44,15 +45,14 @@ def with_inherited_entries(
         for new in added:
             routes = desired.behind_proxy.get(new.host, ())
             if _has_source(new, routes, old) and _has_backend(new, lives, request.snapshot):
-                hosts[new.host] = _inherited(protected, new, request)
+                hosts[new.host] = _inherited(protected, new, memory)
     return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
 
 
 def _is_new(resource: Resource, request: PlanRequest) -> bool:
-    """Say whether a planned host has no history of its own that the guard needs."""
-    memory = request.memory
-    own = memory.last_entry(resource.host)
-    if own and (not own.gone or memory.remembers_protection(own) or moves.is_move(own, resource)):
+    """Say whether no stack has a planned host now, so that it may be a renamed one."""
+    own = request.memory.last_entry(resource.host)
+    if own and not own.gone:
         return False
     # The name of a server is held only while it has no entry, and that hold shows its access.
     return servers.key_of(resource.host) not in server_names.by_name(request)
@@ -80,10 +80,16 @@ def _has_backend(new: Resource, lives: Sequence[LiveResource], snapshot: Snapsho
     return len(reach.gained(before, after)) < len(set(after))
 
 
-def _inherited(old: HostEntry, new: Resource, request: PlanRequest) -> HostEntry:
-    """Return a gone entry for a new host, with the owners and the protection of the old one."""
+def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
+    """Return a gone entry for a new host, with the owners and the protection of the old one.
+
+    A name whose own history the guard needs gets only the protection from the dashboard.
+    """
+    last = memory.last_entry(new.host)
+    if last and (memory.remembers_protection(last) or moves.is_move(last, new)):
+        return replace(last, unmanaged=old.unmanaged) if last.unmanaged == OPEN else last
     # Time and serial belong to the name: digests cover them, and the older stack wins a conflict.
-    own = request.memory.register.hosts.get(new.host) or HostEntry(new.host, *new.key)
+    own = memory.register.hosts.get(new.host) or HostEntry(new.host, *new.key)
     return HostEntry(
         new.host,
         *new.key,
@@ -92,7 +98,7 @@ def _inherited(old: HostEntry, new: Resource, request: PlanRequest) -> HostEntry
         block_access=old.block_access,
         since=own.since,
         serial=own.serial,
-        gone=request.memory.now,
+        gone=memory.now,
         gone_by=GoneBy.OWNER,
         access=old.access,
         tenants=old.tenants,
