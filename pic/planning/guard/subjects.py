@@ -507,10 +507,12 @@ class HostSubjects:
         uids = _owner_uids(subject.live) & self._sources_by_uid.keys()
         sources = [self._sources_by_uid[uid] for uid in uids]
         for source in desired.named_by.get(subject.id, ()):
-            # A source that pic ignores anyway, such as an Ingress of another class, does not count.
-            counts = source.key not in desired.ignored or (
-                _is_off(source, desired) and _may_have_asked(source, subject)
+            # A source does not count if pic ignores it anyway, as an Ingress of another class, or
+            # if its annotations publish it under another name.
+            is_asking = not (
+                source.key in desired.ignored or annotations.read(source.annotations).moves
             )
+            counts = is_asking or (_is_off(source, desired) and _may_have_asked(source, subject))
             if counts and source.namespace in subject.entry.owners:
                 sources.append(source)
         for source in sources:
