@@ -30,6 +30,7 @@ class Offer(NamedTuple):
         routes: What the proxies served at the host.
         reach: The paths that its sources would publish, each with its backend.
         is_public: Whether strangers got in, or a source would let them.
+        is_informed: Whether the report has seen the register. If not, a run may refuse the digest.
     """
 
     digest: str
@@ -41,6 +42,7 @@ class Offer(NamedTuple):
     routes: set
     reach: frozenset = frozenset()
     is_public: bool = False
+    is_informed: bool = True
 
 
 class Approvals:
@@ -63,8 +65,8 @@ class Approvals:
         for digest, choices, host, verdict in _shown(document):
             if case := self._referee.cases.get(host):
                 world = case.record.owner, case.asks, serving.anywhere(self._tenants, host)
-                asked = reach.behind_proxies(self._tenants, case, reach.asked(self._tenants, host))
-                world += asked, self._is_public(case)
+                asked = reach.behind_proxies(self._tenants, case, reach.asked(self._tenants, case))
+                world += asked, self._is_public(case), is_informed
                 offers.append(Offer(digest, choices, host, verdict, *world))
             elif host == COMMON_HOST:
                 offers.append(

@@ -241,7 +241,8 @@ class Tenants:
                     yield self._ask(ingress, inherited, settings)
             elif ask.is_flawed:
                 # It keeps the hosts that it had, whichever it asks for now.
-                yield Ask(ask.namespace, OPEN.but(enabled=False), ask.named, is_flawed=True)
+                door = ask.door.but(enabled=False, blocked=False)
+                yield Ask(ask.namespace, door, ask.named, is_flawed=True)
 
     def _has_no_way(self, ingress, settings):
         """Say whether the backend of an Ingress is missing, or its controller is out of reach."""

@@ -30,6 +30,7 @@ class Consents:
         self._shown[offer.host] |= offer.routes
         if offer.is_public:
             self._public[offer.host] |= offer.routes
+        if offer.is_public and offer.is_informed:
             self._remembered[offer.host] |= offer.routes
 
     def has_any(self, host):

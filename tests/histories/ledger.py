@@ -100,7 +100,8 @@ class Record:
         return visits
 
     def grant(self, asks):
-        self.granted += asked_doors(asks)
+        """Allow what some sources ask for, also one that only keeps a host that it has left."""
+        self.granted += [it.but(enabled=True) for it in asked_doors(asks)]
 
     def approve(self, door):
         """Take what is live as approved. An edit that pic has not undone may still be undone."""

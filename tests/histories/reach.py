@@ -61,11 +61,13 @@ def behind_proxies(tenants, case, found):
     return frozenset(resolved)
 
 
-def asked(tenants, host):
-    """Return all that `live` may have once the present sources of a host are deployed."""
+def asked(tenants, case):
+    """Return all that `live` may have once a stack has deployed the present sources of a host."""
     found = set()
-    for ingress in tenants.asking(host):
+    for ingress in tenants.asking(case.host):
         namespace, way = ingress.partition("/")[0], tenants.ways[ingress]
+        if all(it.namespace != namespace for it in case.asks):
+            continue
         paths = PROBES
         if way == "controller":
             backend = f"controller.{namespace}:443"

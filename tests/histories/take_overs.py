@@ -74,7 +74,7 @@ class TakeOvers:
             self._approved.clear()
 
     def _misjudged(self, case, foreign, *, is_held):
-        asked = reach.asked(self._tenants, case.host)
+        asked = reach.asked(self._tenants, case)
         new = self._gained(case.host, asked)
         is_open = foreign.live.door == OPEN and not any(it.named for it in case.asks)
         self._referee.met[f"a take-over would reach {'more' if new else 'no more'}"] += 1
