@@ -849,6 +849,13 @@ FOUND = {
         RenameHost("red/a", "d"),
         Up(),
     ],
+    "the removal of a private host fails while its list is withheld": [
+        Apply("red/a", annotations={"visibility": "private"}),
+        Up(),
+        Forbid("listSiteResources"),
+        Delete("red/a"),
+        Up(),
+    ],
 }
 
 

@@ -169,7 +169,11 @@ class PangolinApi(Target):
                 about = Ref("PangolinResource", *resource.key)
                 reason = Reason.RESOURCE_TAKEN_OVER
                 notices.put(Notice(reason, about, message, resource.host))
-        return replace(desired, resources=planned)
+        # A private host needs its list for its removal too.
+        unread = [
+            snapshot.private_unread for it in snapshot.live if it.pangolin_id == publishing.UNLISTED
+        ]
+        return replace(desired, resources=planned, unread_lists=(*desired.unread_lists, *unread))
 
     def finish(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
