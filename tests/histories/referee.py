@@ -95,6 +95,9 @@ class Referee:
                 record.edit(OPEN, new[key].door, is_of_pic=False)
                 record.approve(new[key].door)
                 record.owner, record.was_served, record.written = HAND, True, set()
+            # After the loss of register and state, only its backends told pic whose it was.
+            if record.lost == "both" and before[host].backends and self.is_gone(host):
+                record.may_forget(Excuse.MEMORY_LOST)
 
     def _removed(self, record, *, is_of_pic):
         record.lose_unread()

@@ -3,6 +3,7 @@
 from typing import NamedTuple
 
 from tests.histories.doors import STRANGERS
+from tests.histories.exceptions import Excuse
 from tests.histories.steps import NAMESPACES, gateways_of
 
 CONTROLLERS = {f"controller-{it}": it for it in NAMESPACES}
@@ -73,9 +74,15 @@ def served_at(tenants, case, sight):
     return {
         route
         for proxy in proxies_at(sight.targets)
+        if not case.record.excuse(Excuse.MEMORY_LOST, applies=_is_unnamed(tenants, case, proxy))
         for route in served(tenants, case.host, proxy)
         if route.namespace in read
     }
+
+
+def _is_unnamed(tenants, case, proxy):
+    """Say whether neither the settings nor pic's memory tell that a backend is a Gateway."""
+    return case.record.lost == "both" and proxy in NAMESPACES and tenants.target != "gateway"
 
 
 def is_reached(sight, route):

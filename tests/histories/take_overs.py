@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from tests.histories import reach
 from tests.histories.doors import OPEN
+from tests.histories.pangolin import SITES
 from tests.histories.steps import WORDS, full_name
 
 
@@ -87,7 +88,16 @@ class TakeOvers:
         # pic may remember the protection of a resource that it once had for the host.
         if case.host in self._remembered:
             return
-        if foreign.live.door == OPEN and asked <= foreign.of_all:
+        if foreign.live.door == OPEN and asked <= foreign.of_all and self._keeps_site(case):
             yield "a take-over that reaches no more is held", f"{sorted(foreign.of_all)}"
         elif foreign.live.door == case.asks[0].door == OPEN.but(sso=True):
             yield "a take-over behind a login is held", f"{foreign.live}"
+
+    def _keeps_site(self, case):
+        """Say whether a host stays at the site of the resources that are made by hand.
+
+        At another site, the same short name or address may be another backend.
+        """
+        default, tenants = case.settings["defaultTunnel"], self._tenants
+        sources = (tenants.ingresses[it] for it in tenants.asking(case.host))
+        return all(it.get("tunnel-name", default) == SITES[0] for it in sources)

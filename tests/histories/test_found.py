@@ -856,6 +856,29 @@ FOUND = {
         Delete("red/a"),
         Up(),
     ],
+    "a rebuilt cluster has settings that no longer name a Gateway's Service": [
+        Apply("red/a", route="gateway"),
+        Up(),
+        Rebuild(),
+        Apply("red/a", route="gateway"),
+        Target("routes"),
+        Filter("red/a", "list"),
+        Up(),
+    ],
+    "a take-over through another site may be held": [
+        Set({"defaultTunnel": "office"}),
+        Create("a", targets=("/ web.red:80",)),
+        Apply("red/a"),
+        Up(take_over="a"),
+    ],
+    "a port loses its backend after the cluster was rebuilt": [
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Rebuild(),
+        Ports("blue", {"tcp-ports": "15432:5432"}),
+        ReplaceSite(),
+        Settle(),
+    ],
 }
 
 
