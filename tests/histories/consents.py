@@ -9,7 +9,7 @@ from collections import defaultdict
 from tests.histories import serving
 from tests.histories.asks import is_strict
 from tests.histories.doors import STRANGERS
-from tests.histories.steps import WORDS
+from tests.histories.steps import PLATFORM, WORDS
 
 NOT_AGREED, UNKNOWN, SIBLING = "has not agreed", "has something unknown", "has not opted in"
 
@@ -110,9 +110,13 @@ class Consents:
         tenants, routes = self._tenants, serving.anywhere(self._tenants, case.host)
         owners = {it.namespace for it in case.asks}
         opted_in = {it.path for it in routes if it.asks}
-        found = []
+        siblings, found = ("/sibling", "/local", "/IngressRoute"), []
+        if any(it.gateway and it.is_proxied for it in case.asks):
+            # A Gateway may also serve the class of a controller, and a Gateway without a Service.
+            siblings = ("/local", "/IngressRoute")
+            found += [it for it in serving.served(tenants, case.host, PLATFORM) if it.is_off]
         for route in routes:
-            is_sibling = route.name.endswith(("/sibling", "/local", "/IngressRoute"))
+            is_sibling = route.name.endswith(siblings)
             has_agreed = route.asks or (is_sibling and _lies_within(route, opted_in))
             is_plain = route.filter in ("", "harmless", "login", "check", *tenants.trusted)
             is_plain = is_plain and not self.is_unknown(route, case.settings)

@@ -130,15 +130,18 @@ def opened(case, before, after):
 
 def first_doors(case):
     """Return what a new host may get."""
-    is_default = case.settings.get("defaultLogin") and not case.record.was_served
-    asks = [
-        it._replace(door=it.door.but(sso=True))
-        if is_default and not (it.door.has_login or it.says_no_sso)
-        else it
-        for it in case.asks
-    ]
+    asks = case.asks if case.record.was_served else _with_default_login(case, case.asks)
     # The administrator may have added to a resource that an interrupted run has left.
     return [it for door in asked_doors(asks) for it in (door, door.but(**case.record.edited))]
+
+
+def _with_default_login(case, asks):
+    return [
+        it._replace(door=it.door.but(sso=True))
+        if case.settings.get("defaultLogin") and not (it.door.has_login or it.says_no_sso)
+        else it
+        for it in asks
+    ]
 
 
 def _occasion(record, before, after):
@@ -311,7 +314,9 @@ def _unprotected(case, sight, held, *, is_deep):
     if record.excuse(Excuse.WIDER_HELD, applies="weakened" in held or opens):
         yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
     else:
-        bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in asked_doors(asks)]
+        # With `pic:defaultLogin`, a host keeps the login whose annotation has gone.
+        doors = dict.fromkeys((*asked_doors(asks), *asked_doors(_with_default_login(case, asks))))
+        bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in doors]
         if unasked := sight.visits.difference(*map(admitted, bounds)):
             parts = [it for it, value in door.parts().items() if value != getattr(bounds[0], it)]
             edited = " after an edit in the dashboard" * any(it in record.edited for it in parts)

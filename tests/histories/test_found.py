@@ -879,6 +879,35 @@ FOUND = {
         ReplaceSite(),
         Settle(),
     ],
+    "the default login stays beside a whitelist from the dashboard": [
+        Apply("red/a"),
+        Up(),
+        Edit("a", "whitelist", ("eve@example.org", "joe@example.org")),
+        Apply("red/a", annotations={"sso": "true"}),
+        Up(),
+        Set({"defaultLogin": True}),
+        Up(acknowledge="all"),
+        Apply("red/a"),
+        Up(),
+    ],
+    "a Gateway may serve the route of a Gateway without a Service": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a"),
+        Up(),
+        Delete("red/a"),
+        Apply("blue/a", route="gateway"),
+        Apply("red/a2", annotations={"block-access": "true"}),
+        Up(),
+        Delete("red/a2"),
+        Up(),
+        Apply("red/a", annotations={"enabled": "false"}, route="routes"),
+        Settle(),
+    ],
+    "a Gateway of Traefik may serve an Ingress of Traefik": [
+        Neighbour("red", "a", "sibling"),
+        Apply("red/a", route="hosted"),
+        Up(),
+    ],
 }
 
 
