@@ -50,12 +50,14 @@ def add(
         host = hosts.live(kept.host)
         if host is None or host.live is None or host.id in builder.withheld:
             continue
-        # If the owner still claims the host, planning has already applied the protection of its
-        # sources, or has reported why it cannot.
+        # If the owner still claims the host, planning has already applied the protection of the
+        # sources that it has not refused, or has reported why it cannot.
         is_planned_by_owner = host.id in planned and not host.is_moved_by(planned[host.id])
         # The planned login may be a lock of another namespace, which is held.
         is_protected = is_planned_by_owner and not host.foreign_secrets()
-        sources = [] if is_protected else protectors.sources(host)
+        sources = protectors.sources(host)
+        if is_protected:
+            sources = [it for it in sources if host.id in protectors.refused.get(it.key, ())]
         for source in (*protectors.gateways(host), *sources):
             requested = _requested_protection(
                 source, host, request, may_use_admin_login=not is_planned_by_owner
@@ -127,8 +129,8 @@ class _Protectors:
     """Finds the sources and Gateways that may add protection to a live host."""
 
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
-        self._snapshot, self._settings, self._desired = request.snapshot, request.settings, desired
-        self._memory = request.memory
+        self._snapshot, self._settings = request.snapshot, request.settings
+        self._memory, self.refused = request.memory, by_source(desired.refused_hosts)
         # The list also has ListenerSets. Only those have a parent.
         gateways = (it.source for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in gateways}
@@ -200,9 +202,9 @@ class _Protectors:
     @cached_property
     def _by_host(self) -> Mapping[str, list[Ingress]]:
         """The sources that ask for each host, including those whose request was refused."""
-        found, refused = defaultdict(list), by_source(self._desired.refused_hosts)
+        found = defaultdict(list)
         for key, source in self._sources.items():
-            named = set(refused.get(key, ()))
+            named = set(self.refused.get(key, ()))
             # `moves` means that an annotation for the domain or subdomain may rename the rules'
             # hosts.
             if not annotations.read(source.annotations).moves:
