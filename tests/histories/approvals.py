@@ -15,7 +15,9 @@ _DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16})\b")
 _OFFERS = {"HostConflict": "moved", "SharedUnapproved": "shared", "UnknownFilter": "shared"}
 _OFFERS |= {"ProxyLoginLost": "lost"}
 _SHARING = re.compile("would also expose|to trusted in")
-_REMOVALS = re.compile(r"(record|host)s? would be removed: (.*)")
+_REMOVALS = re.compile(
+    r"(record|host)s?(?: that pic has seen with a source)? would be removed: (.*)"
+)
 
 
 class Offer(NamedTuple):

@@ -908,6 +908,32 @@ FOUND = {
         Apply("red/a", route="hosted"),
         Up(),
     ],
+    "an owner's losing Ingress closes a host whose password cannot be set": [
+        UseOperator(),
+        Apply("red/a", route="hosted"),
+        Up(),
+        Apply("red/a", annotations={"password-secret-ref": "door"}, route="hosted"),
+        Apply("red/a2", annotations={"sso": "true"}),
+        Up(),
+    ],
+    "the approval of a refusal removes the records that had a source": [
+        Set({"maxRemovals": 0}),
+        Dns("red", "a/A"),
+        Up(),
+        Rebuild(),
+        Dns("red", "b/A"),
+        Apply("red/c"),
+        Up(),
+        Set(
+            {
+                "hostPolicy": {
+                    "red": ("d.example.com",),
+                    "blue": ("a.example.com", "b.example.com", "c.example.com", "d.example.com"),
+                }
+            }
+        ),
+        Up(acknowledge="refusal"),
+    ],
 }
 
 
