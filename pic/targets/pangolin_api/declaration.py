@@ -30,7 +30,7 @@ from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.host import renamed
 from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.resource import KEEPS_LOCKS, UNREAD
+from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_LOCKS, UNREAD
 
 DELETE_TIMEOUT = "5m"
 _NO_DOMAIN = "none"
@@ -48,12 +48,13 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     # While their list is unread, private hosts stay as the state has them.
     is_blind = bool(snapshot.private_unread)
     declared = (it for it in plan.resources if not (is_blind and it.spec.access.private))
+    blocked = {it.host for it in snapshot.live if it.spec.http.block_access}
     return Declarations(
         PUBLIC_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         provider(settings),
         DELETE_TIMEOUT,
-        [_declaration(it, rows, live.get(it.key), snapshot.secrets) for it in declared],
+        [_declaration(it, rows, live.get(it.key), snapshot.secrets, blocked) for it in declared],
         AT_ONCE + min(pausing, MOST_PAUSING),
     )
 
@@ -112,7 +113,7 @@ def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
 
 
 def _declaration(
-    resource: Resource, rows: _Rows, live: LiveResource | None, secrets: Secrets
+    resource: Resource, rows: _Rows, live: LiveResource | None, secrets: Secrets, blocked: set[str]
 ) -> Declaration:
     routing = live.routing if resource.held and live else Knowledge()
     if routing.basis is Basis.REMEMBERED:
@@ -130,6 +131,8 @@ def _declaration(
         properties[UNREAD] = routing.why
     if live and _lacks_secret(resource, secrets):
         properties[KEEPS_LOCKS] = True
+    if resource.host in blocked and not wanted.block:
+        properties[ENDS_BLOCK] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
     # A host that comes from another namespace has no live resource under its key.
     has_other = (wanted.nice_id, not wanted.private) in rows.ids

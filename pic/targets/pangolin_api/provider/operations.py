@@ -195,7 +195,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
         before.update({it: live.locks.get(it) for it in renewed})
         asked = inputs.decode(resource.outputs(properties))
         earlier = lag.left(state, inputs.decode(state), asked, time.time())
-        sent = _without_opening(wanted, declared, live)
+        sent = _with_unseen_block(_without_opening(wanted, declared, live), live, state, properties)
         return client.update(live, replace(sent, renewed=frozenset(before)), earlier)
 
     try:
@@ -209,6 +209,18 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
         written = {lock: it for lock, it in now.items() if before.get(lock, it) != it}
         raise _partial(error, properties, state, written) from error
     return {**_outputs(client, number, properties), **lag.outputs(behind, time.time())}
+
+
+def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> Wanted:
+    """Leave a block that neither the plan nor the state has, since the guard has not judged it.
+
+    The engine also updates hosts that planning has not read, for example to forget a health check
+    that is off. An unfinished update, whose state has no targets, may have set the block itself.
+    """
+    is_unfinished = not state.get(backend_inputs.TARGETS)
+    if properties.get(resource.ENDS_BLOCK) or state.get("blockAccess") or is_unfinished:
+        return wanted
+    return replace(wanted, block=wanted.block or live.in_force.blocked)
 
 
 def _can_write(wanted: Wanted, lock: str) -> bool:

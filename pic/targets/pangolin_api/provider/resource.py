@@ -23,8 +23,8 @@ HOST = "host"
 OBJECT = "object"
 # Why the run could not read a host that has to stay as it is. Then only its protection is sent.
 UNREAD = "unread"
-# No output, so that it causes no update by itself.
-KEEPS_LOCKS = "keepsLocks"
+# These are no outputs, so that they cause no update by themselves.
+KEEPS_LOCKS, ENDS_BLOCK = "keepsLocks", "endsBlock"
 _PLACE = ("domainId", "subdomain")
 _REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
@@ -53,6 +53,7 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     WAS_PRIVATE: {**_FLAG, "description": "Whether a create removes the private resource first."},
     OBJECT: {**_TEXT, "description": "The object that declares the host; not sent."},
     KEEPS_LOCKS: {**_FLAG, "description": "Whether an import takes the live locks as they are."},
+    ENDS_BLOCK: {**_FLAG, "description": "Whether the plan has seen a block, and ends it."},
     UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
     REPAIRS: {**_TEXT, "description": "Changes to undo an edit without a refresh; not sent."},
 }

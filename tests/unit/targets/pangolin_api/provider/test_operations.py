@@ -327,6 +327,16 @@ def test_a_host_that_cannot_become_private_is_closed_if_possible(server, may_upd
     assert private_rows(server) == []
 
 
+@pytest.mark.parametrize(("seen", "stays"), [({}, True), ({"endsBlock": True}, False)])
+def test_an_update_lifts_a_block_of_others_only_if_the_plan_has_seen_it(server, seen, stays):
+    number, state = operations.create(link(server), properties())
+    operations.update(link(server), number, state, {**properties(), "blockAccess": True})
+
+    operations.update(link(server), number, state, {**properties(), **seen})
+
+    assert operations.read(client_of(server), number).flag("blockAccess") is stays
+
+
 def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(server):
     number, _ = operations.create(link(server), locked(FIRST))
     imported, asked = refreshed(server, number, {}), {**locked(FIRST), "keepsLocks": True}
