@@ -345,10 +345,12 @@ class SharedHostGuard:
                 public.update(ExposedItem.of_filter(it).approvals)
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
-        if before and resource.held:
-            public.update(before.public)  # a route that is detached for a while is not new
         sources = {mark_of(it) for it in self._sources(resource)}
-        if before:
+        if before and resource.held:
+            # A route that is detached or deleted for a while is not new when it returns.
+            public.update(before.public)
+            sources.update(before.sources)
+        elif before:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
         # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
