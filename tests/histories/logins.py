@@ -69,7 +69,11 @@ class Logins:
             return True
         if any(it.named or it.is_flawed or it.namespace != record.owner for it in case.wishes):
             return True
-        return any(it.filter in ("list", "plugin") for it in self._anywhere(case.host))
+        return any(
+            it.filter in ("list", "plugin")
+            or serving.has_ignored_login(self._before[case.host], it)
+            for it in self._anywhere(case.host)
+        )
 
     def may_be_lost(self, case, namespace=""):
         """Say whether pic has a reason to call a login of a host lost, or one of a namespace."""

@@ -287,6 +287,7 @@ class Proxies:
         for route in serving.anywhere(self._tenants, case.host):
             is_new = (route.name, route.object_name, route.path) not in public
             is_due = route.filter == "plugin" and self._consents.is_unknown(route, case.settings)
+            is_due = is_due or serving.has_ignored_login(last.sight, route)
             is_due = is_due and not self._consents.is_lasting(case, route)
             if route.filter == "list" or (is_due and is_new and route.namespace in sight.backends):
                 return True

@@ -85,6 +85,12 @@ def _is_unnamed(tenants, case, proxy):
     return case.record.lost == "both" and proxy in NAMESPACES and tenants.target != "gateway"
 
 
+def has_ignored_login(sight, route):
+    """Say whether a neighbour has a SecurityPolicy at Traefik, which pic counts as unknown."""
+    is_traefik = any(it not in NAMESPACES for it in gateways_at(sight.targets))
+    return is_traefik and route.name.endswith("/HTTPRoute") and route.has_login
+
+
 def is_reached(sight, route):
     """Say whether strangers get to a route."""
     return any(it.path == route.path for it in sight.visits & STRANGERS)

@@ -934,6 +934,35 @@ FOUND = {
         ),
         Up(acknowledge="refusal"),
     ],
+    "an update that no plan has asked for leaves a block from the dashboard": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a", annotations={"tunnel-name": "home, office"}),
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Apply("red/a"),
+        Up(),
+        Ports("red", {}),
+        Edit("a", "blocked", value=True),
+        Up(),
+    ],
+    "a route that returns switched off ends the wait for its removal": [
+        Set({"maxRemovals": 0}),
+        Apply("red/a", route="hosted"),
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Delete("red/a"),
+        Up(),
+        Apply("red/a", annotations={"enabled": "false"}, route="hosted"),
+        Up(),
+    ],
+    "a new route has a login that its proxy may ignore": [
+        Set({"foreignProtection": "hold"}),
+        Apply("red/a", route="hosted"),
+        Up(),
+        Filter("red/a", "check"),
+        Neighbour("red", "a", "HTTPRoute", filter="login"),
+        Settle(),
+    ],
 }
 
 
