@@ -12,6 +12,7 @@ from pic.core.version import installed_version
 from pic.model import serialise
 from pic.model.host_kinds import HostKind
 from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.policy import OPEN
 from pic.report import event_texts
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
@@ -79,9 +80,9 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
     parts += [serialise.canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.canonical(["going", *live.key]) for live in going]
     if plan.register is None:
-        # The stack outputs show a login that was set in Pangolin's dashboard. Without a register,
-        # only this digest can notice a new one.
-        parts += [f"login {it.host}" for it in plan.resources if it.unmanaged.has_login]
+        # The stack outputs show a protection that was set in Pangolin's dashboard. Without a
+        # register, only this digest can notice a new one.
+        parts += [f"{it.policy.label} {it.host}" for it in plan.resources if it.unmanaged != OPEN]
     text = serialise.canonical([installed_version(), settings.owner_references, parts])
     return hashlib.sha256(text.encode()).hexdigest()
 
