@@ -112,8 +112,8 @@ class Proxies:
             if last and last.sight.targets == sight.targets and last.sight.visits >= STRANGERS:
                 self._check_unknown(case, sight, last)
             existing = {it.name for it in serving.anywhere(self._tenants, host)}
-            # A route that returns while its host waits for its removal is no new one.
-            if last and not case.asks:
+            # A route that returns while its host waits for its removal or its move is no new one.
+            if last and (not case.asks or "moved" in result.held.get(full_name(host), ())):
                 existing |= last.existing
             self._settled[host] = _Settled(sight, self._served(case, sight), existing)
             self._may_open.discard(host)

@@ -963,6 +963,22 @@ FOUND = {
         Neighbour("red", "a", "HTTPRoute", filter="login"),
         Settle(),
     ],
+    "a route that returns during a held move is no new one": [
+        Apply("red/a", route="hosted"),
+        Up(),
+        Apply("red/a"),
+        Up(),
+        Apply("red/a", route="hosted"),
+        Filter("red/a", "plugin"),
+        Up(),
+    ],
+    "the output shows a certificate from the dashboard without a register": [
+        HideRegister(),
+        Apply("red/a"),
+        Up(),
+        Edit("a", "certificate", value=True),
+        Up(),
+    ],
 }
 
 
