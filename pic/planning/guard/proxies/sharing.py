@@ -270,7 +270,7 @@ class SharedHostGuard:
         for host in builder.withheld.keys() - builder.resources.keys():
             withheld, last = builder.withheld[host], self._request.memory.last_entry(host)
             shared = tuple(sorted(self._approved(withheld.resource) | tokens[host]))
-            resource = replace(withheld.resource, shared=shared, proxy=last and last.proxy)
+            resource = replace(withheld.resource, shared=shared, proxy=last.proxy if last else None)
             builder.withheld[host] = replace(withheld, resource=resource)
 
     def _settle(

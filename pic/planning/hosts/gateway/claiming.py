@@ -177,7 +177,7 @@ class RouteClaims:
         self._unread_policy_error = direct.unread_policies(snapshot)
         gateways = (gateway.source for gateway in snapshot.gateways)
         # For each Gateway: the annotations that its routes inherit, and the options they give.
-        self._defaults = {
+        self._defaults: dict[Key | None, tuple[dict[str, str | None], IngressOptions]] = {
             it.key: (
                 gateway_defaults(it),
                 annotations.read(it.annotations, it.labels, it.namespace),
@@ -334,7 +334,7 @@ class RouteClaims:
             annotations=self._annotations(route.source, listener),
             rules=tuple(Rule(host, paths) for host in by_host),
         )
-        (source, options, inherited), errors = self._inheriting(source, gateway), {}
+        (source, options, inherited), errors = self._inheriting(source, gateway.key), {}
         if gateway_settings.target is GatewayTarget.ROUTES:
             errors = dict(self._host_errors(route, by_host))
             options = direct.options(options, route.spec, gateway_settings, self._snapshot.schema)
@@ -353,10 +353,10 @@ class RouteClaims:
         )
 
     def _inheriting(
-        self, route: Ingress, gateway: Ingress | None
+        self, route: Ingress, gateway: Key | None
     ) -> tuple[Ingress, IngressOptions, Mapping[str, str | None]]:
         """Return a route with its Gateway's defaults, what both ask for, and those defaults."""
-        inherited, asked = self._defaults.get(gateway and gateway.key, ({}, annotations.NO_OPTIONS))
+        inherited, asked = self._defaults.get(gateway, ({}, annotations.NO_OPTIONS))
         route = replace(
             route, annotations={**inherited, **route.annotations}, denials=_denials(asked)
         )
@@ -473,7 +473,8 @@ class RouteClaims:
             kept = dict(self._claimed_by_others(route.source, detached_hostnames)) | kept
         self._report_detached(route, detached_hostnames, kept, problem)
         # A Gateway protects the hosts of a route also while it refuses that route.
-        for host, gateway in product(kept, refusing_gateways or [None]):
+        keys: list[Key | None] = [it.key for it in refusing_gateways]
+        for host, gateway in product(kept, keys or [None]):
             source, options, _ = self._inheriting(kept[host], gateway)
             yield from self._reader.holding(Selected(source, options, "", ""), host, problem)
 
