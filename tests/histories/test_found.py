@@ -979,6 +979,18 @@ FOUND = {
         Edit("a", "certificate", value=True),
         Up(),
     ],
+    "the block for a lost login does not return once it has ended": [
+        UseOperator(),
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Set({"foreignProtection": "hold"}),
+        Apply("red/a", through=True),
+        Filter("red/a", "login"),
+        Up(),
+        Filter("red/a", ""),
+        Up(),
+        Apply("red/a"),
+        Settle(),
+    ],
 }
 
 
