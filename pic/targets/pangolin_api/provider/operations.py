@@ -215,9 +215,11 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
     """Leave a block that neither the plan nor the state has, since the guard has not judged it.
 
     The engine also updates hosts that planning has not read, for example to forget a health check
-    that is off. An unfinished update, whose state has no targets, may have set the block itself.
+    that is off. An unfinished update may have set the block itself. It leaves a state without
+    targets, or after a kill a mark in the name of the resource.
     """
-    is_unfinished = not state.get(backend_inputs.TARGETS)
+    is_marked = live.fields.get("name") == naming.changing(wanted.host)
+    is_unfinished = is_marked or not state.get(backend_inputs.TARGETS)
     if properties.get(resource.ENDS_BLOCK) or state.get("blockAccess") or is_unfinished:
         return wanted
     return replace(wanted, block=wanted.block or live.in_force.blocked)
