@@ -994,6 +994,15 @@ FOUND = {
 }
 
 
+def test_the_held_claim_of_another_namespace_does_not_erase_a_removal():
+    history = [Set({"maxRemovals": 1}), Apply("red/a"), Apply("red/b"), Apply("red/c"), Up()]
+    history += [Delete("red/a"), Up(), Apply("blue/a"), Delete("red/b"), Up()]
+
+    world = replaying.replay(history)
+
+    assert (world.violations, world.referee.is_gone("b")) == ([], False)
+
+
 @pytest.mark.parametrize("name", FOUND)
 def test_a_history_that_broke_an_invariant_breaks_none(name):
     assert [str(it) for it in replaying.replay(FOUND[name]).violations] == []

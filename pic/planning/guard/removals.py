@@ -37,7 +37,7 @@ def beyond_limits(
         entries: The register's entries of the same kind.
         memory: Has the limits and the time.
         live: How many of that kind each namespace has live. It counts if the register has fewer.
-        returning: What the run asks for. The earlier removal of that no longer counts.
+        returning: The names that their owners ask for. Their earlier removals no longer count.
     """
     names = {*returning, *(removal.name for removal in removals)}
     removed_earlier = Counter(

@@ -249,9 +249,11 @@ class Verdicts:
         """
         subjects, memory = self._subjects, self._request.memory
         new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
+        # The claim of another namespace may be held, so it must not erase an earlier removal.
+        returning = [it.id for it in subjects.known.values() if not it.planned_move()]
         over_limit = set(
             removals.beyond_limits(
-                new_removals, subjects.entries, memory, subjects.live_counts, subjects.planned
+                new_removals, subjects.entries, memory, subjects.live_counts, returning
             )
         )
         # Count again without the earlier removals, to find what waiting would not let through.
