@@ -10,7 +10,7 @@ from pic.model.backends import HealthCheck
 from pic.model.resource_id import ResourceId
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
-from pic.targets.pangolin_api.client import policies, private, private_writing
+from pic.targets.pangolin_api.client import naming, policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import LockValue
 from pic.targets.pangolin_api.provider import inputs, operations, resource
@@ -335,6 +335,16 @@ def test_an_update_lifts_a_block_of_others_only_if_the_plan_has_seen_it(server, 
     operations.update(link(server), number, state, {**properties(), **seen})
 
     assert operations.read(client_of(server), number).flag("blockAccess") is stays
+
+
+def test_an_update_lifts_the_block_that_a_killed_change_of_a_lock_has_left(server):
+    number, state = operations.create(link(server), properties())
+    operations.update(link(server), number, state, {**properties(), "blockAccess": True})
+    server.store.resources[number]["name"] = naming.changing(HOST)
+
+    operations.update(link(server), number, state, properties())
+
+    assert operations.read(client_of(server), number).flag("blockAccess") is False
 
 
 def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(server):
