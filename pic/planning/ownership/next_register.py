@@ -229,8 +229,8 @@ class RegisterBuilder:
         """Return whether the entry of a planned host has a login, and whether it has a block."""
         sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
         # A held object of an operator keeps its live login and block. With the Integration API
-        # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. It also
-        # does after a withheld host's stand-in protection, which must not become its own.
+        # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. The plan
+        # also decides for a withheld host, since pic has set its live block only for the hold.
         old = self.memory.register.hosts.get(resource.host)
         if resource.held and not (self.memory.keeps_hashes or (old and old.withheld)):
             for live in self.inventory.ours_for(resource.host):
