@@ -143,3 +143,16 @@ def test_the_register_moves_with_the_hosts_that_are_gone(way):
     way.ask("www")
     way.up()
     assert way.reach("www") == "login"
+
+
+@pytest.mark.parametrize("way", ["plain"], indirect=True)
+def test_a_refresh_lifts_no_block_from_the_dashboard(way):
+    way.ask("www")
+    way.up()
+    path = f"/resource/{way.row('www')['resourceId']}"
+    Caller(way.pangolin)("POST", path, {"blockAccess": True})
+    assert way.reach("www") == "blocked"
+
+    way.up("--refresh=true")
+
+    assert way.reach("www") == "blocked"
