@@ -991,6 +991,25 @@ FOUND = {
         Apply("red/a"),
         Settle(),
     ],
+    "a closed port does not wait for a held change of its backend": [
+        Set({"maxRetargeted": 0}),
+        Set({"tenants": "one"}),
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Ports("blue", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Ports("red", {"tcp-ports": "15432:5432", "enabled": "false"}),
+        Up(),
+    ],
+    "a former owner does not get its password back on a withheld host": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Share("red", {"password-secret-ref": "door"}),
+        Up(),
+        Share("blue", {}),
+        Share("red", None),
+        Up(),
+        Share("red", {"password-secret-ref": "door"}),
+        Up(),
+    ],
 }
 
 

@@ -181,7 +181,12 @@ class HostSubject:
             return {}
         # The Gateway may name a Secret for all its hosts, and a Secret in use has been approved.
         trusted = {planned.namespace, *planned.tenants}
-        in_use = {Stamp.of(it).secret for it in self.entry.access.locks.values()}
+        in_force = self.entry.access.locks
+        # The entry of a withheld host also has locks that pic removed, such as a former owner's.
+        if self.entry.withheld:
+            live_locks = self.live.policy.locks if self.live else {}
+            in_force = {lock: it for lock, it in in_force.items() if lock in live_locks}
+        in_use = {Stamp.of(it).secret for it in in_force.values()}
         stamps = {Part(lock): Stamp.of(it) for lock, it in planned.spec.access.locks.items()}
         return {
             lock: it.secret

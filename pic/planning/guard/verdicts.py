@@ -214,7 +214,10 @@ class Verdicts:
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
-            if subject.id not in moving and (old_and_new := subject.other_address()):
+            # A hold keeps the old backend, which a port that its owner has closed must lose.
+            if subject.id in moving or self._is_closed_port(subject):
+                continue
+            if old_and_new := subject.other_address():
                 for_report = old_and_new
                 if isinstance(subject, HostSubject):
                     for_report = subject.with_tunnels(old_and_new)
