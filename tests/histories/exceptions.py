@@ -14,7 +14,11 @@ class Excuse(Enum):
     SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
     REPAIRED = (1,), "pic may undo an edit in the dashboard of a part that it sets."
-    EXPIRED = (1,), "A host is forgotten 30 days after it went, or earlier in pic:ephemeral."
+    EXPIRED = (
+        (1, 9),
+        "A host is forgotten 30 days after it went, or earlier in pic:ephemeral. A new name"
+        " inherits nothing if pic refuses it in the run that removes the old one.",
+    )
     NEVER_READ = (
         (1, 4),
         "pic cannot remember or report protection from the dashboard that it has not read: no list"

@@ -1,14 +1,17 @@
 """Loses, moves and hides the registers, and tells the referee what pic can no longer know."""
 
-from tests.histories import objects
-from tests.histories.steps import STACKS
+from tests.histories import objects, serving
+from tests.histories.steps import STACKS, WORDS
 
 
 class Registers:
     """The registers of both stacks, and their copies in the states."""
 
-    def __init__(self, site, referee, approvals):
+    def __init__(self, site, tenants, referee, approvals):
         self._site, self._referee, self._approvals = site, referee, approvals
+        self._tenants = tenants
+        # The routes with a filter that each stack's last run could record, by host.
+        self._filtered = {stack: {} for stack in STACKS}
         self.is_hidden, self._number = False, 0
         # The number of the namespace that had each register after the last complete run.
         self._places = {}
@@ -95,6 +98,7 @@ class Registers:
             self._referee.tenancy.lost()
         elif result.code in (0, 8):
             self._unrecorded[stack].clear()
+            self._filtered[stack] = self._filtered_routes()
         self._referee.lost(stack, "both", self._unrecorded[stack])
 
     def _news(self, stack, before, held):
@@ -103,3 +107,12 @@ class Registers:
         for host, sight in referee.sights.items():
             if referee.records[host].edited or sight != before[host]:
                 yield host
+        for host, routes in self._filtered_routes().items():
+            if routes - self._filtered[stack].get(host, set()):
+                yield host
+
+    def _filtered_routes(self):
+        return {
+            host: {it for it in serving.anywhere(self._tenants, host) if it.filter}
+            for host in WORDS
+        }

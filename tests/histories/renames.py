@@ -99,6 +99,10 @@ class Renames:
             held = result.held.get(full_name(host), ())
             if old := self._old.get(host):
                 referee.report(9, host, self._opened(old, sight))
+                # pic recognises a new name only in the run that removes the old one.
+                is_late = referee.is_gone(old.host) and not (sight.lives or held)
+                if case.record.excuse(Excuse.EXPIRED, applies=is_done and is_late):
+                    del self._old[host]
             if "weakened" in held and not (case.record.was_served or self._is_anything_protected):
                 referee.report(9, host, [("a new host is held without a cause", f"{case.asks}")])
             if is_done and case.live(sight) and not held and case.asks:

@@ -1010,6 +1010,29 @@ FOUND = {
         Share("red", {"password-secret-ref": "door"}),
         Up(),
     ],
+    "a login that came while the register was hidden is not remembered": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a", through=True),
+        Up(),
+        HideRegister(),
+        Filter("red/a", "login"),
+        Up(),
+        Apply("red/a", route="routes"),
+        Up(),
+    ],
+    "a new name that is refused at first inherits nothing": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a"),
+        Filter("red/a", "list"),
+        Up(),
+        Apply("red/a", through=True),
+        Up(),
+        Edit("a", "rules", ("deny path /admin/*",)),
+        RenameHost("red/a", "b"),
+        Up(acknowledge="all"),
+        Filter("red/a", "login"),
+        Up(),
+    ],
 }
 
 

@@ -70,7 +70,7 @@ class World:
         self.proxies = Proxies(self.server, self.tenants, self.referee, self.logins)
         self._renames = Renames(self.tenants, self.referee)
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
-        self._registers = Registers(site, self.referee, self._approvals)
+        self._registers = Registers(site, self.tenants, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
         self._outages = Outages(site, self.referee, self._registers, self.counts)
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
