@@ -64,6 +64,7 @@ class Ask(NamedTuple):
         is_unmet: Whether a Secret is unusable, or the target lacks a protection that it names.
         gateway: The Gateway, for an HTTPRoute.
         is_proxied: Whether it asks for a way through a controller or a Gateway.
+        has_list: Whether that proxy has an address list in front of it.
     """
 
     namespace: str
@@ -75,6 +76,7 @@ class Ask(NamedTuple):
     is_unmet: bool = False
     gateway: str = ""
     is_proxied: bool = False
+    has_list: bool = False
 
     @property
     def touched(self):
@@ -299,6 +301,7 @@ class Tenants:
             is_unmet=is_unmet,
             gateway=self.parents[ingress],
             is_proxied=bool(self.ways[ingress]),
+            has_list=bool(self.ways[ingress]) and self.filter_of(ingress) == "list",
         )
 
     def _relies_on_filter(self, ingress, settings):

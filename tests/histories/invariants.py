@@ -306,7 +306,10 @@ def _unprotected(case, sight, held, *, is_deep):
     live, record = case.live(sight), case.record
     asks, door = case.own(live), live.door
     is_torn = bool(asks[1:]) and any(it.named & {*LOCKS, "private"} for it in asks)
-    is_kept = is_torn or any(it.is_flawed for it in asks)
+    # A way to another Gateway is refused for its address list, and the host keeps its old way.
+    gateways = serving.gateways_at(live.targets)
+    is_barred = any(it.has_list and gateways != {it.gateway} - {""} for it in asks)
+    is_kept = is_torn or is_barred or any(it.is_flawed for it in asks)
     if record.excuse(Excuse.KEPT, applies=is_kept):
         return
     # A host that would open to strangers counts as new, and may wait for its routes.

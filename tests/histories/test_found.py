@@ -1045,6 +1045,16 @@ def test_the_held_claim_of_another_namespace_does_not_erase_a_removal():
     assert (world.violations, world.referee.is_gone("b")) == ([], False)
 
 
+def test_a_host_that_cannot_change_its_gateway_is_not_called_unexposed():
+    history = [Gateway("for-red", {"rules": "- deny country DE"}), Apply("red/a"), Up()]
+    history += [Apply("red/a", route="hosted"), Filter("red/a", "list"), Up()]
+
+    world = replaying.replay(history)
+
+    assert world.violations == []
+    assert "a.example.com stays as it is, because HTTPRoute red/a" in "\n".join(world.trace)
+
+
 @pytest.mark.parametrize("name", FOUND)
 def test_a_history_that_broke_an_invariant_breaks_none(name):
     assert [str(it) for it in replaying.replay(FOUND[name]).violations] == []

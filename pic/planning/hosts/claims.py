@@ -213,6 +213,11 @@ class ClaimedHost(HostOrPort):
     refused_gateways: frozenset[str] = frozenset()
 
     @property
+    def without_resource(self) -> str:
+        """What becomes of the host if it gets no resource. A rerouted host keeps its old one."""
+        return "stays as it is" if self.is_rerouted else "is not exposed"
+
+    @property
     def is_plain(self) -> bool:
         """Whether no claim asks for more than paths, `sso` and a block.
 

@@ -152,7 +152,9 @@ def report(
     is_open, shortfall = False, ""
     if resource and resource.held:
         is_open, shortfall = _remaining_exposure(claimed, resource, inventory)
-    meanwhile = shortfall or (_gains_in_words(claimed, resource) if resource else "is not exposed")
+    meanwhile = claimed.without_resource
+    if resource:
+        meanwhile = shortfall or _gains_in_words(claimed, resource)
     for claim, problem in flaws:
         warning = replace(
             problem, message=f"{problem.message}. Until then {host} {meanwhile}", host=host

@@ -56,8 +56,9 @@ class ProxyExposure:
             if live and not live.offered and self._snapshot.schema.protection:
                 self._log.put(list_notice(virtual_host, bypassed_lists, sources[0], "is blocked"))
                 return replace(merged, resource=blocked(resource))
+            fate = claimed.without_resource
             return self._refused(
-                merged, list_notice(virtual_host, bypassed_lists, sources[0], "is not exposed")
+                merged, list_notice(virtual_host, bypassed_lists, sources[0], fate)
             )
         # The guard holds a new host with an unknown filter. It does not judge a plan from files
         # alone, so such a plan refuses the host here.
@@ -91,7 +92,7 @@ def list_notice(
 ) -> Notice:
     """Return the warning that a host is closed, because strangers would pass an address list.
 
-    `fate` is "is blocked" or "is not exposed". The message names only the first of `lists`.
+    `fate` has words such as "is blocked". The message names only the first of `lists`.
     """
     why = (
         f"The {virtual_host.proxy.noun} sees only the address of the tunnel, so the list cannot"
