@@ -1033,6 +1033,17 @@ FOUND = {
         Filter("red/a", "login"),
         Up(),
     ],
+    "an approved loss of a login does not come back on a kept host": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a", through=True),
+        Set({"foreignProtection": "hold"}),
+        Neighbour("red", "a", "sibling", filter="plugin"),
+        Filter("red/a", "login"),
+        Up(acknowledge="a"),
+        Filter("red/a", "plugin"),
+        Apply("red/a2"),
+        Up(acknowledge="a"),
+    ],
 }
 
 

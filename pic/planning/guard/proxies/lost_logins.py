@@ -20,6 +20,8 @@ from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, by_object, mark_of
 
 _HOST_MARK = "*"
+# An entry with logins and without any mark would read like one of release 0.3.
+_NO_MARK = "-"
 # An object may have thousands of paths, and the register has little room.
 _MOST_MARKS = 100
 
@@ -70,7 +72,9 @@ class ProxyLogins:
             names.update(self.before.logins)
         else:
             earlier -= self.open_marks
-        marks = [*sorted(self.marks), *sorted(earlier)][:_MOST_MARKS]
+        marks = [*sorted(self.marks), *sorted(earlier - {_NO_MARK})][:_MOST_MARKS]
+        if names and not marks:
+            marks = [_NO_MARK]
         return replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(marks)))
 
 
