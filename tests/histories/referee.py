@@ -209,7 +209,7 @@ class Referee:
                 self._follow(case, old, new)
         self.take_overs.wrote(routes)
 
-    def _may_lack(self, action=""):
+    def may_lack(self, action=""):
         """Say whether the key lacks an action, or any, as far as pic can tell."""
         luck = self._server.luck
         return self.forbidden.startswith(action or ("list", "get")) or (
@@ -219,7 +219,7 @@ class Referee:
     def _is_blind_twin(self, case, old, new):
         is_twin = len(new.lives) > len(old.lives) == 1 and old.lives[0].door.private
         is_unknown = is_twin and (not old.lives[0].stack or bool(case.record.lost))
-        return is_unknown and self._may_lack("listSiteResources")
+        return is_unknown and self.may_lack("listSiteResources")
 
     def _follow(self, case, old, new):
         record = case.record
@@ -232,7 +232,7 @@ class Referee:
             record.stack, record.was_served = case.stack, True
         if old.lives and not new.lives:
             # Tenants can edit an operator's objects, so pic remembers no protection from those.
-            if self._may_lack() or case.host in self.elsewhere:
+            if self.may_lack() or case.host in self.elsewhere:
                 record.lose_unread()
             record.may_move |= self._excuse(Excuse.MEMORY_LOST, applies=record.lost == "both")
             # pic has to read a host before it deletes it.

@@ -88,6 +88,9 @@ class TakeOvers:
         # pic may remember the protection of a resource that it once had for the host.
         if case.host in self._remembered:
             return
+        # A take-over also waits if pic could not read the old targets.
+        if self._referee.may_lack("listTargets"):
+            return
         if foreign.live.door == OPEN and asked <= foreign.of_all and self._keeps_site(case):
             yield "a take-over that reaches no more is held", f"{sorted(foreign.of_all)}"
         elif foreign.live.door == case.asks[0].door == OPEN.but(sso=True):

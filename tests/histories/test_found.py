@@ -1044,6 +1044,23 @@ FOUND = {
         Apply("red/a2"),
         Up(acknowledge="a"),
     ],
+    "a host that gets the name of a server back keeps its protection": [
+        Dns("blue", "b/A"),
+        RenameHost("red/a", "d"),
+        Apply("red/a"),
+        Up(acknowledge="d"),
+        RenameHost("red/a", "b"),
+        Up(),
+        Edit("b", "whitelist", ("eve@example.org",)),
+        RenameHost("red/a", "d"),
+        Up(),
+    ],
+    "a take-over waits while its targets are unread": [
+        Forbid("listTargets"),
+        Create("d", targets=("/ web.red.svc.cluster.local:80", "/admin 10.43.0.10:80")),
+        Apply("red/d"),
+        Up(take_over="d"),
+    ],
 }
 
 

@@ -51,9 +51,8 @@ def with_inherited_entries(
 
 def _is_new(resource: Resource, request: PlanRequest) -> bool:
     """Say whether no stack has a planned host now, so that it may be a renamed one."""
-    own = request.memory.last_entry(resource.host)
-    if own and not own.gone:
-        return False
+    if own := request.memory.last_entry(resource.host):
+        return bool(own.gone)
     # The name of a server is held only while it has no entry, and that hold shows its access.
     return servers.key_of(resource.host) not in server_names.by_name(request)
 
