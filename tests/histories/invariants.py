@@ -366,14 +366,12 @@ def _unrevoked(record, asks, sight, door, *, is_deep):
 def is_told(review, host, *reasons, result=None):
     """Say whether the JSON that `review` returns has a notice about a host with such a reason.
 
-    A notice in the report of a deployment's `result` saves that review.
+    A warning that a deployment has printed, in its `result`, saves that review.
     """
-
-    def has_notice(document):
-        notices = document.get("notices", ())
-        return any(it["host"] == full_name(host) and it["reason"] in reasons for it in notices)
-
-    return bool(result and has_notice(result.report)) or has_notice(review())
+    if result and result.warnings(full_name(host), *reasons):
+        return True
+    notices = review().get("notices", ())
+    return any(it["host"] == full_name(host) and it["reason"] in reasons for it in notices)
 
 
 def mislabelled(label, sight):

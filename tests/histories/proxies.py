@@ -106,7 +106,7 @@ class Proxies:
                 continue
             report(3, host, self._dropped(case, sight, last))
             report(2, host, self._bypassed(case, sight))
-            report(4, host, self._unreported(case, sight, review))
+            report(4, host, self._unreported(case, sight, result, review))
             report(4, host, self._unverified(case, sight, result, review))
             report(7, host, self._asked_in_vain(case, sight, result))
             if last and last.sight.targets == sight.targets and last.sight.visits >= STRANGERS:
@@ -202,13 +202,13 @@ class Proxies:
                 if is_reached(sight, route):
                     yield "an allow list admits the internet", f"{route} at {sight}"
 
-    def _unreported(self, case, sight, review):
+    def _unreported(self, case, sight, result, review):
         routes = self._served(case, sight)
         for route, cause in self._consents.missing(case, sight, routes):
             # A host that is public already stays as it is.
             if is_reached(sight, route) and cause != SIBLING:
                 self._met[f"a public route {cause}"] += 1
-                if not is_told(review, case.host, *_WARNINGS[cause]):
+                if not is_told(review, case.host, *_WARNINGS[cause], result=result):
                     yield f"nothing warns of a public route that {cause}", f"{route} at {sight}"
 
     def _unverified(self, case, sight, result, review):
@@ -232,10 +232,7 @@ class Proxies:
     def _asked_in_vain(self, case, sight, result):
         """Yield a hold or a warning that asks for an approval, although nothing needs one."""
         name, consents = full_name(case.host), self._consents
-        notices = [it for it in result.report.get("notices", ()) if it["host"] == name]
-        is_warned = any(
-            it["reason"] in _WARNINGS[UNKNOWN] and "acknowledge" in it["message"] for it in notices
-        )
+        is_warned = any("acknowledge" in it for it in result.warnings(name, *_WARNINGS[UNKNOWN]))
         if not (is_warned or "shared" in result.held.get(name, ())):
             if not result.held.get(name) and not any(it.is_flawed for it in case.asks):
                 consents.accepted(case, sight)

@@ -61,11 +61,17 @@ class Renames:
                 for new in WORDS:
                     if not sights[new].lives and old.sources & self._asking(new):
                         self._old[new] = old
+                        self._inherit(cases[new], case.live(sights[host]).door)
         # Each of these holds shows the access that the new host would get.
         approved = {it.host for it in offers if it.verdict in ("weakened", "moved", "shadowing")}
         for host, old in [*self._old.items()]:
             if host in approved or not self._is_still_due(cases[host], old):
                 del self._old[host]
+
+    def _inherit(self, case, door):
+        """While another login is held for a new name, it has the login of the old one."""
+        if not admitted(door) & STRANGERS:
+            case.record.granted.append(door)
 
     def _left(self, case, sight):
         """Return a live host that nothing asks for any more; otherwise None."""

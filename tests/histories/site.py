@@ -5,6 +5,7 @@ The tests of the real engine have a site with the same methods.
 
 import io
 import json
+import re
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from email.utils import format_datetime
@@ -49,6 +50,11 @@ class Result:
     def would_remove_all(self):
         """Whether it is refused for that reason."""
         return self.code == 3 and "would be removed" in self.out + self.err
+
+    def warnings(self, host, *reasons):
+        """Return the messages of the printed warnings about a host that have such a reason."""
+        heading = rf"! {re.escape(host)} +(?:{'|'.join(reasons)})\b.*\n"
+        return re.findall(rf"{heading} +(.*)", self.out + self.err)
 
     def with_report(self, report):
         """Add what `pic up --report` has written."""

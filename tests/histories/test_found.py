@@ -1061,6 +1061,23 @@ FOUND = {
         Apply("red/d"),
         Up(take_over="d"),
     ],
+    "only a deployment knows a proxy while the register is hidden": [
+        UseOperator(),
+        Apply("red/a", route="hosted"),
+        Up(),
+        HideRegister(),
+        Neighbour("red", "a", "HTTPRoute"),
+        Apply("red/a"),
+        Up(),
+    ],
+    "a renamed host keeps its login while another is held": [
+        Share("red", {}),
+        Apply("red/a", annotations={"sso": "true"}, route="gateway"),
+        Up(),
+        Apply("red/a", annotations={"whitelist-emails": "*@example.org"}, route="gateway"),
+        RenameHost("red/a", "b"),
+        Up(),
+    ],
 }
 
 
