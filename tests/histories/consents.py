@@ -114,7 +114,10 @@ class Consents:
         if any(it.gateway and it.is_proxied for it in case.asks):
             # A Gateway may also serve the class of a controller, and a Gateway without a Service.
             siblings = ("/local", "/IngressRoute")
-            found += [it for it in serving.served(tenants, case.host, PLATFORM) if it.is_off]
+        if any(it.is_proxied for it in case.asks):
+            # Such a route is switched off, or an annotation gives it another host in Pangolin.
+            asking, served = tenants.asking(case.host), serving.served(tenants, case.host, PLATFORM)
+            found += [it for it in served if it.name not in asking]
         for route in routes:
             is_sibling = route.name.endswith(siblings)
             has_agreed = route.asks or (is_sibling and _lies_within(route, opted_in))

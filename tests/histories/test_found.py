@@ -1078,6 +1078,30 @@ FOUND = {
         RenameHost("red/a", "b"),
         Up(),
     ],
+    "a host that waits for its removal is blocked for a lost login": [
+        Set({"maxRemovals": 0}),
+        Set({"foreignProtection": "hold"}),
+        Apply("red/b"),
+        Apply("red/a", route="gateway"),
+        Filter("red/a", "login"),
+        Up(),
+        Set(
+            {
+                "hostPolicy": {
+                    "red": ("b.example.com", "d.example.com"),
+                    "blue": ("a.example.com", "b.example.com", "c.example.com", "d.example.com"),
+                }
+            }
+        ),
+        Filter("red/a", ""),
+        Up(),
+    ],
+    "a route that pic publishes under another name may be served beside a host": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a", through=True),
+        Apply("blue/a", annotations={"subdomain": "b"}, route="routes"),
+        Up(),
+    ],
 }
 
 

@@ -141,7 +141,7 @@ class SharedHostGuard:
         """Say whether a hold keeps a host at a proxy that its sources leave, and nobody judged."""
         planned = self._hosts.planned.get(host)
         wanted = planned and self._virtual_hosts.at(planned)
-        return bool(planned) and not (wanted and wanted.proxy.address == virtual_host.proxy.address)
+        return not (wanted and wanted.proxy.address == virtual_host.proxy.address)
 
     def _is_live_behind(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
         """Say whether a host is live, and its backend already is this virtual host's proxy."""
