@@ -84,7 +84,8 @@ class Holds:
         key = case.stack, case.host
         if is_done:
             self._held[key] = {it: self._change(case, it) for it in verdicts if it in _LIMITS}
-            self._approved[key].clear()
+            # The name of a server stays approved, even if the host could not be published yet.
+            self._approved[key] &= {"shadowing"}
             # What a limit has not let pass in this run needs the limit or an approval again.
             strict = self._strict[case.host]
             if "weakened" in verdicts and strict.approved:

@@ -1102,6 +1102,16 @@ FOUND = {
         Apply("blue/a", annotations={"subdomain": "b"}, route="routes"),
         Up(),
     ],
+    "the approved name of a server is published in a later run": [
+        Apply("blue/d"),
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Dns("red", "a/A"),
+        Kill(0),
+        Up(acknowledge="all"),
+        Apply("red/d"),
+        Up(acknowledge="all"),
+        Up(),
+    ],
 }
 
 
