@@ -1112,6 +1112,16 @@ FOUND = {
         Up(acknowledge="all"),
         Up(),
     ],
+    "a host that waits for its removal is warned about a lost login": [
+        Set({"maxRemovals": 0}),
+        Neighbour("red", "a", "HTTPRoute"),
+        Share("blue", {}),
+        Apply("red/a2", route="gateway"),
+        Filter("red/a2", "login"),
+        Up(acknowledge="a"),
+        Delete("red/a2"),
+        Up(),
+    ],
 }
 
 

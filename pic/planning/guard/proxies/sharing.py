@@ -411,10 +411,10 @@ class SharedHostGuard:
             self._log_reached(virtual_host)
             host, about = resource.host, self._about(resource)
             loss = offer = offers.of(host, Verdict.WEAKENED)
-            if self._only_stays(host, virtual_host):
+            if self._only_stays(host, virtual_host) and (kept := self._hosts.live(host)):
                 policy, logins = self._policy(resource), self._logins(resource, virtual_host)
                 self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
-                loss = logins.change(self._hosts.known[host]) if logins.lost else None
+                loss = logins.change(kept) if logins.lost else None
             if loss:
                 text = f"{loss.reason}, and Pangolin lets strangers into {host}"
                 self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer))
