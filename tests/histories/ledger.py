@@ -139,6 +139,13 @@ class Record:
             self.excuse(Excuse.NEVER_READ)
         self.unread = {}
 
+    def lose_authorship(self, door):
+        """Note that pic takes the locks and members that it has set for those of the dashboard."""
+        self.forgotten |= {(it, getattr(door, it)) for it in LOCKS}
+        # They are not approved yet if a block has kept everyone out since they were set.
+        for part in ("roles", "users", "whitelist") if self.approved and door.blocked else ():
+            self.approved[part].add(getattr(door, part))
+
     def may_forget(self, excuse):
         """Note that a host may come back as a new one, or with the protection that it had."""
         self.granted += self.doors()

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants, serving
 from tests.histories.asks import Ask, is_strict
-from tests.histories.doors import HAND, LOCKS, OPEN, admitted
+from tests.histories.doors import HAND, OPEN, admitted
 from tests.histories.exceptions import Excuse
 from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
@@ -121,7 +121,7 @@ class Referee:
             if host in hosts and record.stack in (stack, ""):
                 record.written, record.lost = set(), "both" if record.lost == "both" else what
                 for live in self.sights[host].lives if record.lost == "both" else ():
-                    record.forgotten |= {(it, getattr(live.door, it)) for it in LOCKS}
+                    record.lose_authorship(live.door)
                 if self.is_gone(host):
                     record.may_forget(Excuse.MEMORY_LOST)
 

@@ -1122,6 +1122,24 @@ FOUND = {
         Delete("red/a2"),
         Up(),
     ],
+    "a plugin in place of a login does not block a host for one run": [
+        Set({"foreignProtection": "hold"}),
+        Neighbour("red", "a", "HTTPRoute", filter="login", path="/"),
+        Apply("red/a", route="hosted"),
+        Up(acknowledge="a"),
+        Neighbour("red", "a", "HTTPRoute", filter="plugin", path="/"),
+        Settle(),
+    ],
+    "roles stay on a host that moves after a rebuild": [
+        Apply("red/a", annotations={"block-access": "true"}),
+        Up(),
+        Apply("red/a"),
+        Apply("red/a2", annotations={"sso-roles": "Devs"}),
+        Up(),
+        Rebuild(),
+        Apply("blue/a", annotations={"sso": "true"}),
+        Up(acknowledge="a"),
+    ],
 }
 
 

@@ -111,6 +111,8 @@ def compared(
     for route in routes:
         if marks[route] & vacated:
             logins[route] = _replacements(filters[route], before)
+    # The next run counts a replacement like any login, so this run must do so too.
+    vacated = vacated.difference(*(marks[it] for it in routes if logins[it]))
     open_routes = [it for it in routes if not logins[it]]
     open_marks = set().union(*(marks[it] for it in open_routes))
     # Only an owner's login counts beside an open route, or a guest could have the host blocked.
