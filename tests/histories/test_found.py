@@ -1140,6 +1140,18 @@ FOUND = {
         Apply("blue/a", annotations={"sso": "true"}),
         Up(acknowledge="a"),
     ],
+    "the hold of a returning host does not end by itself": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply(
+            "red/a",
+            annotations={"whitelist-emails": "joe@example.org", "password-secret-ref": "door"},
+        ),
+        Up(),
+        Delete("red/a"),
+        Up(acknowledge="all"),
+        Apply("red/a2", annotations={"sso": "true"}),
+        Settle(),
+    ],
 }
 
 

@@ -14,7 +14,7 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
-from pic.model.widening import restrict, widenings
+from pic.model.widening import needing_approval, restrict, widenings
 from pic.planning.guard.subjects import (
     REMOVALS,
     GuardedChange,
@@ -270,7 +270,11 @@ def _hold_widenings(
     spec = resource.spec.with_policy(_without_unwritable_locks(policy, wanted, resource, host))
     declared = replace(resource, spec=spec)
     in_force = effective_access.after(declared, live)
-    if policy.private == in_force.private and not widenings(allowed, in_force):
+    # `sso` may replace a whitelist without an approval, unless the host has a lock too. So the hold
+    # would end by itself in the next run if it dropped that lock.
+    drops_lock = bool(policy.locks.keys() - in_force.locks.keys())
+    ends_itself = drops_lock and not needing_approval(in_force, wanted)
+    if policy.private == in_force.private and not (widenings(allowed, in_force) or ends_itself):
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
