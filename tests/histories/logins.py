@@ -53,7 +53,13 @@ class Logins:
                     self._approved.add(offer.host)
         for host in WORDS:
             case = self._referee.cases[host]
-            self._possible[host].update(it for it in self._anywhere(host) if it.has_login)
+            # pic counts a plugin that has replaced a login as a login.
+            had_login = {it.name for it in self._possible[host]}
+            self._possible[host].update(
+                it
+                for it in self._anywhere(host)
+                if it.has_login or (it.filter == "plugin" and it.name in had_login)
+            )
             if self._sure[host] and case.record.excuse(Excuse.MEMORY_LOST, applies=_is_new(case)):
                 self._sure[host].clear()
             if self._plain.get(host) != self._before[host] or self._has_other_cause(case):

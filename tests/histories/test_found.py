@@ -1152,6 +1152,48 @@ FOUND = {
         Apply("red/a2", annotations={"sso": "true"}),
         Settle(),
     ],
+    "a free name that returns no longer counts as removed": [
+        Set({"tenants": "one", "maxRemovals": 1}),
+        Apply("red/b"),
+        Apply("red/c"),
+        Apply("red/a"),
+        Up(),
+        Delete("red/a"),
+        Up(),
+        Delete("red/c"),
+        Apply("red/a"),
+        Settle(),
+    ],
+    "a first password after a rebuild stays pic's own": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a"),
+        Up(),
+        Rebuild(),
+        Apply("red/a", annotations={"password-secret-ref": "door"}),
+        Set({"hostPolicy": {"red": ("c.example.com",), "blue": ("*.example.com",)}}),
+        Up(),
+        Up(),
+        Set(
+            {
+                "hostPolicy": {
+                    "red": ("a.example.com", "b.example.com", "c.example.com", "d.example.com"),
+                    "blue": ("d.example.com",),
+                }
+            }
+        ),
+        Up(),
+    ],
+    "a plugin that has replaced a login can be lost": [
+        Set({"foreignProtection": "hold"}),
+        Apply("red/a", route="hosted"),
+        Up(),
+        Neighbour("red", "a", "HTTPRoute", filter="login"),
+        Up(),
+        Neighbour("red", "a", "HTTPRoute", filter="plugin", path="/"),
+        Up(acknowledge="a"),
+        Neighbour("red", "a", ""),
+        Up(),
+    ],
 }
 
 

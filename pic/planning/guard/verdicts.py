@@ -253,7 +253,8 @@ class Verdicts:
         subjects, memory = self._subjects, self._request.memory
         new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
         # The claim of another namespace may be held, so it must not erase an earlier removal.
-        returning = [it.id for it in subjects.known.values() if not it.planned_move()]
+        moving = {it.id for it in subjects.known.values() if it.planned_move()}
+        returning = subjects.planned.keys() - moving
         over_limit = set(
             removals.beyond_limits(
                 new_removals, subjects.entries, memory, subjects.live_counts, returning

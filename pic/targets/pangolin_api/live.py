@@ -267,9 +267,12 @@ class _Conversion:
 
     def _entry(self, row: PublicResource) -> HostEntry:
         entry = self.memory.register.hosts.get(row.host)
-        if entry and not self.memory.is_inferred(row.host):
+        if entry is None:
+            return self.sources.entry(row)
+        if not self.memory.is_inferred(row.host):
             return entry
-        return self.sources.entry(row)
+        # The owner is guessed anew in each run, but pic may have set a first login since.
+        return replace(self.sources.entry(row), access=entry.access)
 
     def _ours(
         self,
