@@ -103,6 +103,8 @@ class Watcher:
         return self._approvals.digests
 
     def run_ended(self, report, code):
+        # A watcher passes --allow-held.
+        code = 0 if code == 8 else code
         if not run_report.read(json.dumps(report), code).temporary:
             with self._sending:
                 self._approvals.spend()

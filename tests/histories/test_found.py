@@ -5,6 +5,7 @@ import pytest
 from tests.histories import replaying
 from tests.histories.steps import (
     Apply,
+    Approve,
     Create,
     Delete,
     Diff,
@@ -1192,6 +1193,17 @@ FOUND = {
         Neighbour("red", "a", "HTTPRoute", filter="plugin", path="/"),
         Up(acknowledge="a"),
         Neighbour("red", "a", ""),
+        Up(),
+    ],
+    "a watcher uses an approval up in a run that holds a change": [
+        Set({"maxRetargeted": 0}),
+        Apply("red/a", port=81),
+        Up(),
+        Apply("red/a"),
+        Approve("all"),
+        Apply("red/a", annotations={"block-access": "true"}),
+        Up(),
+        Apply("red/a"),
         Up(),
     ],
 }
