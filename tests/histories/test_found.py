@@ -1206,6 +1206,16 @@ FOUND = {
         Apply("red/a"),
         Up(),
     ],
+    "an unrecorded host stays while its own namespace moves it to a Gateway": [
+        Apply("red/c"),
+        HideRegister(),
+        Apply("red/a"),
+        Up(),
+        Apply("red/a", route="hosted"),
+        Edit("a", "password", value=True),
+        Apply("red/c"),
+        Settle(),
+    ],
 }
 
 

@@ -498,7 +498,11 @@ class HostSubjects:
         The answer is False if only the host's object moves, because its owner starts or stops using
         a Gateway in another namespace.
         """
-        return moves.changes_owners(self.known[host].entry, self.planned[host])
+        known, planned = self.known[host], self.planned[host]
+        # If the entry names no owners, the namespace of the object may still ask through a Gateway.
+        if not set(known.owners).isdisjoint(planned.tenants):
+            return False
+        return moves.changes_owners(known.entry, planned)
 
     def is_disabled(self, subject: Subject, desired: Desired) -> bool:
         """Say whether a live host still has sources, and all of them have switched pic off.
