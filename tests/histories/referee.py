@@ -404,6 +404,10 @@ def _note_unfinished(case, *, is_done):
     record = case.record
     if any(it.gateway != record.gateway for it in case.asks):
         record.gateway = ""
+    # The register may have the login of a host that was never created. A hold then deploys it.
+    if not (is_done or record.approved):
+        first = invariants.first_doors(case)
+        record.granted += [it for it in first if not admitted(it) & doors.STRANGERS]
     if record.stack != case.stack:
         return
     own = [it for it in case.asks if it.namespace == record.owner]

@@ -10,8 +10,8 @@ class Registers:
     def __init__(self, site, tenants, referee, approvals):
         self._site, self._referee, self._approvals = site, referee, approvals
         self._tenants = tenants
-        # The routes with a filter that each stack's last run could record, by host.
-        self._filtered = {stack: {} for stack in STACKS}
+        # The routes and filters that each stack's last run could record, by host.
+        self._recorded = {stack: {} for stack in STACKS}
         self.is_hidden, self._number = False, 0
         # The number of the namespace that had each register after the last complete run.
         self._places = {}
@@ -98,7 +98,7 @@ class Registers:
             self._referee.tenancy.lost()
         elif result.code in (0, 8):
             self._unrecorded[stack].clear()
-            self._filtered[stack] = self._filtered_routes()
+            self._recorded[stack] = self._routes()
         self._referee.lost(stack, "both", self._unrecorded[stack])
 
     def _news(self, stack, before, held):
@@ -107,12 +107,9 @@ class Registers:
         for host, sight in referee.sights.items():
             if referee.records[host].edited or sight != before[host]:
                 yield host
-        for host, routes in self._filtered_routes().items():
-            if routes - self._filtered[stack].get(host, set()):
+        for host, routes in self._routes().items():
+            if routes - self._recorded[stack].get(host, set()):
                 yield host
 
-    def _filtered_routes(self):
-        return {
-            host: {it for it in serving.anywhere(self._tenants, host) if it.filter}
-            for host in WORDS
-        }
+    def _routes(self):
+        return {host: serving.anywhere(self._tenants, host) for host in WORDS}

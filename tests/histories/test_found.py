@@ -1216,6 +1216,36 @@ FOUND = {
         Apply("red/c"),
         Settle(),
     ],
+    "a route that came while the register was hidden still counts as new": [
+        Apply("red/a2", route="hosted"),
+        Up(),
+        HideRegister(),
+        Apply("red/a", route="hosted"),
+        Up(),
+        Filter("red/a", "plugin"),
+        Up(),
+    ],
+    "a hold deploys the login that a killed run has registered": [
+        Kill(0),
+        Apply(
+            "red/a",
+            annotations={
+                "rules": "- deny cidr 10.0.0.0/8\n- deny path admin/*",
+                "whitelist-emails": "joe@example.org",
+            },
+        ),
+        Up(),
+        Apply("red/a", annotations={"sso": "true"}),
+        Up(),
+    ],
+    "a route that waits to own a host at its Gateway can close it": [
+        Share("red", {}),
+        Up(),
+        Share("blue", {"sso": "true"}),
+        Set({"hostPolicy": {"red": ("c.example.com",), "blue": ("*.example.com",)}}),
+        Up(),
+        Up(),
+    ],
 }
 
 

@@ -1,9 +1,10 @@
 """Adds a block or a first login to each live host that a run otherwise keeps as it is.
 
 The sources of such a host may no longer count, for example because `pic:hostPolicy` has dropped the
-host. They can still protect it, and so can the Gateways that it was published through. No source of
-another namespace can. Behind a proxy, pic may not know the owner in a rebuilt cluster. Then a
-source that names the same proxy can close the host, but gives it no way in of its own.
+host. They can still protect it, and so can the Gateways that it was published through. Another
+namespace can only if that Gateway serves its route. Behind a proxy, pic may not know the owner in a
+rebuilt cluster. Then a source that names the same proxy can close the host, but gives it no way in
+of its own.
 """
 
 from collections import defaultdict
@@ -125,6 +126,17 @@ def _requested_protection(
     return requested
 
 
+def _is_served_heir(source: Ingress, host: HostSubject) -> bool:
+    """Say whether a route waits to get a host at the Gateway that already serves it there.
+
+    Until the move passes, the route is a guest, so its login and its block count.
+    """
+    planned = host.planned
+    if planned is None or source.namespace not in planned.tenants:
+        return False
+    return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
+
+
 class _Protectors:
     """Finds the sources and Gateways that may add protection to a live host."""
 
@@ -151,7 +163,7 @@ class _Protectors:
         (`is_inferred`). While pic waits for the host's source (`is_awaited`), any source that uses
         the host's proxy could adopt the host.
         """
-        if source.namespace in host.owners:
+        if source.namespace in host.owners or _is_served_heir(source, host):
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
             return False
