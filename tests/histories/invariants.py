@@ -250,7 +250,9 @@ def _is_unowned(case, live, held, is_refused):
     asks, lost, gateways = case.own(live), case.record.lost, serving.gateways_at(live.targets)
     # The address of a Gateway says nothing of a source that does not lead through it.
     is_elsewhere = gateways and any(it.gateway not in gateways or not it.is_proxied for it in asks)
-    if lost == "both" and is_elsewhere and (is_refused or held & {"moved", "removed"}):
+    # After its move is approved, the host may still wait to leave a login of the Gateway.
+    stays = is_refused or held & {"moved", "removed", "weakened"}
+    if lost == "both" and is_elsewhere and stays:
         return True
     return bool(lost) and (not asks or asks != case.asks)
 

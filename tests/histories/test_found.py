@@ -1246,6 +1246,16 @@ FOUND = {
         Up(),
         Up(),
     ],
+    "a host that cannot leave its Gateway after a rebuild has no owner yet": [
+        Neighbour("blue", "a", "HTTPRoute", filter="login"),
+        Apply("red/a", route="hosted"),
+        Up(acknowledge="a"),
+        Rebuild(),
+        Apply("red/a", annotations={"whitelist-emails": "eve@example.org"}),
+        Diff(),
+        Apply("red/a", annotations={"whitelist-emails": "eve@example.org"}, port=81),
+        Up(acknowledge="all", age=1),
+    ],
 }
 
 
