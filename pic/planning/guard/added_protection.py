@@ -2,9 +2,9 @@
 
 The sources of such a host may no longer count, for example because `pic:hostPolicy` has dropped the
 host. They can still protect it, and so can the Gateways that it was published through. Another
-namespace can only if that Gateway serves its route. Behind a proxy, pic may not know the owner in a
-rebuilt cluster. Then a source that names the same proxy can close the host, but gives it no way in
-of its own.
+namespace can only if it is about to get the host at that Gateway. Behind a proxy, pic may not know
+the owner in a rebuilt cluster. Then a source that names the same proxy can close the host, but
+gives it no way in of its own.
 """
 
 from collections import defaultdict
@@ -126,17 +126,6 @@ def _requested_protection(
     return requested
 
 
-def _is_served_heir(source: Ingress, host: HostSubject) -> bool:
-    """Say whether a route waits to get a host at the Gateway that already serves it there.
-
-    Until the move passes, the route is a guest, so its login and its block count.
-    """
-    planned = host.planned
-    if planned is None or source.namespace not in planned.tenants:
-        return False
-    return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
-
-
 class _Protectors:
     """Finds the sources and Gateways that may add protection to a live host."""
 
@@ -163,7 +152,7 @@ class _Protectors:
         (`is_inferred`). While pic waits for the host's source (`is_awaited`), any source that uses
         the host's proxy could adopt the host.
         """
-        if source.namespace in host.owners or _is_served_heir(source, host):
+        if source.namespace in host.owners or self._is_served_heir(source, host):
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
             return False
@@ -179,6 +168,18 @@ class _Protectors:
                 Ref(it.kind, it.namespace, it.name) in proxy.listed for it in source.route.parents
             )
         return selection.class_of(source) in proxy.classes
+
+    def _is_served_heir(self, source: Ingress, host: HostSubject) -> bool:
+        """Say whether the settings give a host to a route that its Gateway serves there already.
+
+        Another hold may delay that move. Meanwhile the route's login and its block count.
+        """
+        planned = host.planned
+        if planned is None or source.namespace not in planned.tenants:
+            return False
+        if self._settings.host_policy is None and not self._memory.limits.moves:
+            return False
+        return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
 
     def gateways(self, host: HostSubject) -> list[Ingress]:
         """Return the Gateways that a host was published through, or that its routes ask for."""
