@@ -368,9 +368,11 @@ def _unrevoked(record, asks, sight, door, *, is_deep):
 def is_told(review, host, *reasons, result=None):
     """Say whether the JSON that `review` returns has a notice about a host with such a reason.
 
-    A warning that a deployment has printed, in its `result`, saves that review.
+    While the register is hidden, only a deployment has its copy. Then a warning in its `result`
+    counts too.
     """
-    if result and result.warnings(full_name(host), *reasons):
+    is_hidden = result and "may not list ConfigMaps" in result.out + result.err
+    if is_hidden and result.warnings(full_name(host), *reasons):
         return True
     notices = review().get("notices", ())
     return any(it["host"] == full_name(host) and it["reason"] in reasons for it in notices)
