@@ -79,6 +79,11 @@ class ProxyEntry:
     sources: tuple[str, ...] = ()
     protected: tuple[str, ...] = ()
 
+    @property
+    def protects(self) -> bool:
+        """Whether the proxy had a login, or another filter that may have kept visitors out."""
+        return bool(self.logins or self.filters)
+
 
 @frozen
 class HostEntry(HostOrPort):

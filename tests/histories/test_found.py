@@ -1256,6 +1256,17 @@ FOUND = {
         Apply("red/a", annotations={"whitelist-emails": "eve@example.org"}, port=81),
         Up(acknowledge="all", age=1),
     ],
+    "a hold for a bypassed plugin outlasts the name's reservation": [
+        UseOperator(),
+        Set({"tenants": "one"}),
+        Apply("red/b", through=True),
+        Up(),
+        Filter("red/b", "plugin"),
+        Up(),
+        Delete("red/b"),
+        Apply("blue/b"),
+        Settle(),
+    ],
 }
 
 

@@ -300,8 +300,8 @@ class Memory:
             and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
             and not self.limits.is_of_preview(entry)
             # The host was protected if making it public (`OPEN`) would be a widening, or if its
-            # proxy had a login.
-            and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.logins))
+            # proxy had a filter that the guard would miss.
+            and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.protects))
         )
 
     def remembers_approvals(self, entry: HostEntry | RecordEntry) -> bool:

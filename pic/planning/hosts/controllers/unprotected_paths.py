@@ -23,7 +23,7 @@ def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
         entry = inventory.remembered(planned.host, live.namespace)
         if entry is None or entry.proxy is None or moves.changes_owners(entry, planned):
             continue
-        if entry.proxy.logins or entry.proxy.filters:
+        if entry.proxy.protects:
             return addresses.isdisjoint(it.ip for it in live.spec.targets)
     return False
 
