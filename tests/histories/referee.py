@@ -404,8 +404,10 @@ def _note_unfinished(case, *, is_done):
     record = case.record
     if any(it.gateway != record.gateway for it in case.asks):
         record.gateway = ""
-    # The register may have the login of a host that was never created. A hold then deploys it.
-    if not (is_done or record.approved):
+    # The register may have a first login that was never written. A later run then deploys it,
+    # and ends as this one would have, also beside a login that the dashboard has added since.
+    is_public = any(admitted(it) >= doors.STRANGERS for it in record.doors())
+    if not is_done and (is_public or not record.approved):
         first = invariants.first_doors(case)
         record.granted += [it for it in first if not admitted(it) & doors.STRANGERS]
     if record.stack != case.stack:

@@ -57,11 +57,14 @@ class Renames:
                 or bool(case.settings.get("defaultLogin"))
                 or any(it.is_flawed for it in case.asks)
             )
-            if old := self._left(case, sights[host]):
-                for new in WORDS:
-                    if not sights[new].lives and old.sources & self._asking(new):
-                        self._old[new] = old
-                        self._inherit(cases[new], case.live(sights[host]).door)
+            old, live = self._left(case, sights[host]), case.live(sights[host])
+            for new in (it for it in WORDS if not sights[it].lives):
+                if old and old.sources & self._asking(new):
+                    self._old[new] = old
+                # pic may know a source that the host has had only with a flaw.
+                is_renamed = case.record.sources & self._asking(new) and not self._asking(host)
+                if live and is_renamed:
+                    self._inherit(cases[new], live.door)
         # Each of these holds shows the access that the new host would get.
         approved = {it.host for it in offers if it.verdict in ("weakened", "moved", "shadowing")}
         for host, old in [*self._old.items()]:

@@ -1267,6 +1267,21 @@ FOUND = {
         Apply("blue/b"),
         Settle(),
     ],
+    "a renamed host inherits the login that a flaw gave its old name": [
+        Apply("red/a", annotations={"sso": "maybe"}),
+        Up(),
+        Apply("red/a", annotations={"whitelist-emails": "*@example.org", "subdomain": "b"}),
+        Up(),
+    ],
+    "a killed first login is finished beside a password from the dashboard": [
+        Apply("red/a"),
+        Up(),
+        Kill(0),
+        Apply("red/a", annotations={"sso": "true"}),
+        Up(),
+        Edit("a", "password", value=True),
+        Settle(),
+    ],
 }
 
 
