@@ -1282,6 +1282,13 @@ FOUND = {
         Edit("a", "password", value=True),
         Settle(),
     ],
+    "sso replaces the whitelist of a host that has lost its targets": [
+        Apply("red/a", annotations={"whitelist-emails": "*@example.org"}),
+        Up(),
+        ReplaceSite(),
+        Apply("red/a", annotations={"sso": "true"}),
+        Settle(),
+    ],
 }
 
 

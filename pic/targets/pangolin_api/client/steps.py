@@ -216,13 +216,16 @@ def _updates(steps: Iterable[WriteStep]) -> list[Raw]:
 def _merged(steps: list[WriteStep]) -> list[WriteStep]:
     """Make one update of all those that nothing has to come between: there is no route yet.
 
-    The whitelist must be on before its emails are set, so the update comes early. Only the rules
-    that go come before it, because `applyRules` would wake them.
+    The whitelist must be on while its emails are set, so the update comes early, unless it ends the
+    whitelist. The rules that go come before it, because `applyRules` would wake them.
     """
     fields: dict[str, object] = {}
     for body in _updates(steps):
         fields.update(body)
-    going = [step for step in steps if step.action == "deleteResourceRule"]
+    early = {"deleteResourceRule"}
+    if fields.get(WHITELIST) is False:
+        early.add("setResourceWhitelist")
+    going = [step for step in steps if step.action in early]
     others = [step for step in steps if step.action != "updateResource" and step not in going]
     return [*going, *_update(fields), *others]
 
