@@ -316,6 +316,8 @@ def _unprotected(case, sight, held, *, is_deep):
         return
     # A host that would open to strangers counts as new, and may wait for its routes.
     opens = "shared" in held and any(admitted(it.door) & STRANGERS for it in asks)
+    # The wider access that a host would have behind a Gateway waits with its move there.
+    opens |= "moved" in held and any(admitted(it.door) - sight.visits for it in asks)
     if record.excuse(Excuse.WIDER_HELD, applies="weakened" in held or opens):
         yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
     else:

@@ -1289,6 +1289,17 @@ FOUND = {
         Apply("red/a", annotations={"sso": "true"}),
         Settle(),
     ],
+    "a whitelist stays while the move to a Gateway with sso is held": [
+        Apply("red/a", annotations={"whitelist-emails": "eve@example.org"}),
+        Up(),
+        Apply(
+            "red/a",
+            annotations={"rules": "- deny cidr 10.0.0.0/8\n- deny path admin/*"},
+            route="hosted",
+        ),
+        Gateway("for-red", {"sso": "true"}),
+        Up(),
+    ],
 }
 
 
