@@ -5,6 +5,7 @@ is reachable before and after is reachable at every moment. Both hold, too, if p
 any request and begins again.
 """
 
+from dataclasses import replace
 from itertools import product
 from typing import Any
 
@@ -53,6 +54,13 @@ def test_no_change_of_block_and_state_lets_anyone_else_pass() -> None:
     flags: dict[str, tuple[object, ...]] = {"block": (True, False), "enabled": (True, False)}
     for before, after in product(states(RULES[:1], **flags), repeat=2):
         check(table, before, after)
+
+
+@pytest.mark.slow
+def test_a_host_that_has_lost_its_targets_can_make_every_change_too() -> None:
+    table = bench()
+    for before, after in product(states(RULES[:3]), repeat=2):
+        check(table, replace(before, targets=()), after)
 
 
 @pytest.mark.slow
