@@ -3,6 +3,7 @@
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
@@ -52,11 +53,19 @@ class Middlewares:
         """
         for name, matches in self._with_chains(listed).items():
             if not matches:
-                yield Filter.unread(name)
+                yield self._unread(name)
             elif all(set(it.types).intersection(MIDDLEWARE_LOGINS) for it in matches):
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:
                 yield from _risks(name, middleware)
+
+    def _unread(self, name: str) -> Filter:
+        """Return the filter for a name without a Middleware, which may only lack its namespace."""
+        unread = Filter.unread(name)
+        meant = [it for it in self._by_name if it.endswith(f"-{name}")]
+        if not meant:
+            return unread
+        return replace(unread, detail=f"{unread.detail} (did you mean {min(meant)}?)")
 
     def redirecting(self, listed: Iterable[str]) -> list[str]:
         """Return the names of the listed or chained Middlewares that redirect to another scheme."""
