@@ -43,7 +43,7 @@ class HostChange:
         after: The planned access level; None if the host is removed.
         opens: Whether visitors newly get in without a login.
         lost: `login`, `block`, and whatever else admits more visitors, such as `role Devs added`.
-        why: Why the host is removed or loses protection; empty if pic does not know.
+        why: Why the host is removed, opens or loses protection; empty if pic does not know.
         update: The differing fields, if the action is UPDATE.
         awaits_move: Whether the host is removed only because its move is held.
     """
@@ -83,7 +83,7 @@ def classify(changes: Changes) -> list[HostChange]:
         after = resource.policy.level
         opens = action is not Action.KEEP and _opens(before, after)
         lost = tuple(losses.pop(resource.host, ()))
-        why = changes.widening_reasons.get(resource.host, "") if lost else ""
+        why = changes.widening_reasons.get(resource.host, "") if lost or opens else ""
         return HostChange(action, resource, live, before, after, opens, lost, why, update)
 
     found = [change_of(Action.CREATE, it) for it in changes.created]

@@ -184,7 +184,9 @@ class Verdicts:
         if not isinstance(hosts, HostSubjects):
             return []
         entries = (it for it in hosts.entries if not it.gone)
-        changes = list(widened_hosts.changes(self._request, hosts, self._changing_namespace))
+        changes = list(
+            widened_hosts.changes(self._request, hosts, self._changing_namespace, self._desired)
+        )
         if not changes:
             return []
         # The limit is a share of the protected hosts: those for which `OPEN` would be a widening.

@@ -17,6 +17,7 @@ from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, needing_approval, restrict
+from pic.planning.desired import Desired
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import effective_access, protections
 from pic.planning.notice_log import NoticeLog
@@ -46,7 +47,7 @@ _UNMANAGED_NOTE = (
 
 
 def changes(
-    request: PlanRequest, hosts: HostSubjects, moving: Collection[str]
+    request: PlanRequest, hosts: HostSubjects, moving: Collection[str], desired: Desired
 ) -> Iterator[GuardedChange]:
     """Yield each planned change that lets more visitors reach a host.
 
@@ -56,6 +57,7 @@ def changes(
         moving: The hosts whose move to another namespace needs an approval. That approval shows the
             old and the new login, block and visibility, so it covers their loss, but no other
             widening.
+        desired: It has the routes of the hosts behind a Gateway.
     """
     ingresses = request.snapshot.sources_by_key()
     for name, resource in hosts.planned.items():
@@ -67,8 +69,9 @@ def changes(
         if needing_approval(before, wanted):
             # A move's approval covers the login and the block, and an older CRD cannot keep them.
             guards_login_and_block = name not in moving and request.snapshot.schema.protection
+            asked = change_reasons.with_routes(resource, desired, ingresses)
             widened = _WidenedHost(
-                host, resource, wanted, ingresses, guards_login_and_block=guards_login_and_block
+                host, asked, wanted, ingresses, guards_login_and_block=guards_login_and_block
             )
             for change in widened.changes(before):
                 reworded = _with_allow_list_reason(request, change, ingresses)

@@ -63,7 +63,7 @@ def desired(
     return replace(
         collected,
         removal_reasons=change_reasons.of_hosts(request, inventory, collected, refusals),
-        widening_reasons=change_reasons.of_protection(request, inventory, resources),
+        widening_reasons=change_reasons.of_protection(request, inventory, collected),
     )
 
 

@@ -36,11 +36,9 @@ def of_hosts(
     return {live.key: reasons.reason(live) for live in inventory.ours if live.host not in hosts}
 
 
-def of_protection(
-    request: PlanRequest, inventory: Inventory, planned: Sequence[Resource]
-) -> dict[str, Cause]:
-    """Return why planned hosts lose their login or their block, by host."""
-    hosts = {resource.host: resource for resource in planned}
+def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) -> dict[str, Cause]:
+    """Return why hosts lose their login or their block, and which routes open a new one."""
+    hosts = {resource.host: resource for resource in desired.resources}
     lost: dict[str, set[str]] = defaultdict(set)
     # An object that is `going`, which means being deleted, still shows what the host had.
     for live in (*inventory.ours, *inventory.going):
@@ -51,8 +49,15 @@ def of_protection(
         if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
             for name in _lost(http, resource.spec.http):
                 lost[live.host].add(name)
-    by_key = request.snapshot.sources_by_key() if lost else {}
-    return {host: unasked(hosts[host], by_key, lost_names) for host, lost_names in lost.items()}
+    new = [it for it in hosts.values() if it.tenants and not inventory.ours_for(it.host)]
+    by_key = request.snapshot.sources_by_key() if lost or new else {}
+    causes = {}
+    for resource in new:
+        routes = (it.about.title for it in with_routes(resource, desired, by_key).owners)
+        causes[resource.host] = Cause(f"the host comes from {' and '.join(routes)}")
+    for host, lost_names in lost.items():
+        causes[host] = unasked(with_routes(hosts[host], desired, by_key), by_key, lost_names)
+    return causes
 
 
 def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
@@ -178,6 +183,15 @@ class _RemovalReasons:
         return (
             f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
         )
+
+
+def with_routes(resource: Resource, desired: Desired, sources: Mapping[Key, Ingress]) -> Resource:
+    """Return a host behind a Gateway with its routes as owners, so that a message names those."""
+    if all(it.kind != names.GATEWAY for it in resource.owners):
+        return resource
+    keys = (it.key for it in desired.behind_proxy.get(resource.host, ()))
+    routes = tuple(sources[key].owner for key in keys if key in sources)
+    return replace(resource, owners=routes or resource.owners)
 
 
 def unasked(

@@ -168,7 +168,7 @@ def _hosts(review: Review) -> Iterator[Row]:
             lost = [f"it loses its {it}" if it in ("login", "block") else it for it in change.lost]
             row = replace(row, effect=Effect.WEAKENED, why=(*lost, change.why, *row.why))
         if change.opens:
-            why = (*row.why, review.remarks.get(change.host, ""))
+            why = tuple(dict.fromkeys((*row.why, change.why, review.remarks.get(change.host, ""))))
             row = replace(row, effect=_opening(change.after), why=why)
         yield row
     for it in review.lost_logins:
