@@ -97,6 +97,7 @@ _SKIPPED = "its tests are skipped, or fail in make ci"
 helm = Program("helm", "kubernetes-helm=4.2.0", "the tests of the chart are skipped")
 helm3 = OlderProgram("helm3", "kubernetes-helm=3.19.0", _SKIPPED)
 actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
+kustomize = Program("kustomize", "kustomize=5.8.1", _SKIPPED)
 flux = Program("flux", "flux=2.8.8", _SKIPPED)
 garage = Program("garage", "garage=2.2.0", _SKIPPED)
 gitea = Program("gitea", "gitea=1.25.5", _SKIPPED)
@@ -104,7 +105,8 @@ traefik = Program("traefik", "traefik=3.7.1", _SKIPPED)
 # The prometheus of conda-forge lacks it.
 promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 lua = DebianProgram("lua5.1", "lua5.1", _SKIPPED)
+_RENDERERS = (helm, helm3, kustomize, flux)
 
 if __name__ == "__main__":
-    for program in (helm, helm3, traefik, actionlint, flux, garage, gitea, promtool, lua):
+    for program in (*_RENDERERS, traefik, actionlint, garage, gitea, promtool, lua):
         program.fetch(Context())

@@ -8,6 +8,7 @@ _EXCLUDE = dict.fromkeys(("--e", "--ex"), "--exclude")
 _BY_VERB = {
     "diff": _EXPECT
     | _REMOVED
+    | dict.fromkeys(("--ren", "--rend", "--rende"), "--render")
     | dict.fromkeys(("--b", "--ba", "--bas"), "--base")
     | dict.fromkeys(("--c", "--co"), "--config"),
     "doctor": {"--s": "--stack"},

@@ -289,6 +289,12 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # The reader, such as `head`, has closed the pipe. Python would flush into it at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
+    except MemoryError as error:
+        # The frames hold what has filled the memory.
+        traceback.clear_frames(error.__traceback__)
+        message = "pic has run out of memory. Give it more, or let it read fewer objects"
+        exits.fail(options, message, SettingsError.exit_code)
+        return SettingsError.exit_code
     except KeyboardInterrupt:
         exits.fail(options, "interrupted", INTERRUPTED)
         return INTERRUPTED

@@ -3,12 +3,14 @@
 import shlex
 from collections.abc import Mapping
 from dataclasses import field
-from enum import StrEnum
+from enum import IntEnum, StrEnum
 
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.notices import Ref
 from pic.model.unused import Unused
+
+FILE = "File"
 
 
 @frozen
@@ -21,11 +23,13 @@ class SkippedFile:
         where: The file and the line, such as `charts/web.yaml:12`.
         problem: What is wrong there.
         digest: Of the content, if pic goes on only because the other commit may have the same.
+        place: Set if the file has no `apiVersion`, and so may be no manifest: as in `FileEntry`.
     """
 
     where: str
     problem: str
     digest: str = ""
+    place: str = ""
 
 
 @frozen
@@ -52,9 +56,8 @@ class Misspelt:
 class OutputVisibility(StrEnum):
     """How much the files show of what a producer makes.
 
-    SHOWN: They have its output, or it makes nothing that concerns pic.
-    IMPLIED: They seem to have the folder that it applies, or it is only an input of something else.
-        So only a change to it is worth a notice.
+    SHOWN: They have its output.
+    IMPLIED: They seem to have the folder that it applies.
     MISSING: They lack its output.
     """
 
@@ -65,25 +68,58 @@ class OutputVisibility(StrEnum):
 
 @frozen
 class Producer:
-    """An object or a file from which a tool makes or changes Ingresses, such as a HelmRelease.
+    """An object from which a tool makes or changes Ingresses, such as a HelmRelease.
 
     Attributes:
-        about: The object. A file has the kind `File`, and its path below the folder of its flag.
-        digest: Of its content, to tell whether a branch changes it.
-        inputs: The title and the digest of each object and file that feeds it.
-        shown: A digest of the objects that seem to be its output; empty if none of them runs or
-            routes anything. None if the files have no such objects.
+        telling: The objects of its output that run or route something.
     """
 
     about: Ref
-    digest: str
+    body: Mapping[str, object] = field(repr=False)
     output: OutputVisibility
-    inputs: tuple[tuple[str, str], ...] = ()
-    shown: str | None = None
+    telling: tuple[Mapping[str, object], ...] = field(default=(), repr=False)
+
+    @property
+    def is_missing(self) -> bool:
+        """Whether the files lack its output."""
+        return self.output is OutputVisibility.MISSING
 
 
-class ProducerChange(StrEnum):
-    """What a branch does to a producer. JSON has these words."""
+class EntryRole(StrEnum):
+    """What something in the files is to pic.
+
+    PLANNED: An object that pic plans.
+    IGNORED: An object of a kind that pic knows, and that the settings leave out.
+    OUTPUT: Another object that a tool has rendered.
+    INPUT: Any other object.
+    FILE: What a file has besides objects.
+    """
+
+    PLANNED = "planned"
+    IGNORED = "ignored"
+    OUTPUT = "output"
+    INPUT = "input"
+    FILE = "file"
+
+
+@frozen
+class FileEntry:
+    """An object or a file on one side of a review.
+
+    Attributes:
+        about: The object. A file has the kind `File`, and its path below the folder of its flag.
+        place: The path of its file, in a form that both sides share; empty if there is none.
+        content: The object, the documents of a file, or else a digest of the file.
+    """
+
+    about: Ref
+    place: str
+    content: object = field(repr=False)
+    role: EntryRole
+
+
+class Change(StrEnum):
+    """What a branch does to an object or a file. JSON has these words."""
 
     ADDED = "added"
     CHANGED = "changed"
@@ -92,20 +128,29 @@ class ProducerChange(StrEnum):
     UNKNOWN = "unknown"
 
 
+class Urgency(IntEnum):
+    """What a change that is not reviewed seems to be about, the most urgent first."""
+
+    ROUTING = 0
+    UNKNOWN = 1
+    CHART_VERSION = 2
+
+
 @frozen
 class Unrendered:
-    """A producer whose output a report does not show.
+    """An object or a file whose effect on hosts a report does not show.
 
     Attributes:
         change: Unknown without the files of the target branch.
-        through: The titles of its inputs that the branch changes.
-        setting: Set for a source that is no producer: the setting that a review lacks to read it.
+        through: The keys of its values that the branch changes.
+        why: A sentence on why it is not reviewed, if that is not for want of a tool's output.
     """
 
     about: Ref
-    change: ProducerChange = ProducerChange.UNKNOWN
+    change: Change = Change.UNKNOWN
     through: tuple[str, ...] = ()
-    setting: str = ""
+    why: str = ""
+    urgency: Urgency = Urgency.UNKNOWN
 
 
 @frozen
@@ -125,14 +170,24 @@ class FilesRead:
         namespaces: The namespaces that the files create.
         misspelt: The objects that pic does not read as their authors meant them.
         producers: What tools make Ingresses of.
-        unrendered: Those of them whose output a report does not show.
+        unrendered: Those of them whose output a report does not show, and with `has_base` every
+            change that is not reviewed.
+        entries: All objects and files, if they are to be compared with those of another side.
+        has_base: Whether they have been compared, so that `unrendered` is a complete account.
+        changed: What the branch does to each object that pic plans.
+        is_rendered: Whether pic has had all of them rendered by a tool.
+        chooses_by_path: Whether a tool applies files by their paths.
+        transformers: What may make a tool apply an object otherwise than it is written.
+        render_failure: Why the output of `--render-command` may be incomplete; else empty.
+        fails_anew: Whether that is so on only one side.
         unfilled: The variables without a value, for which a review cannot judge an object.
         unused: The objects that are no sources, and may be meant for pic.
         secrets: Whether each Secret has pic's label; None where a controller makes the Secret.
         unquoted: Each annotation that a variable turns into a number or a boolean, with its object.
         compared: Whether the plan of other files stands in for what is deployed.
         absent: The objects that only the other side has. They do not exist on this side.
-        annotated: The objects with pic's annotations, whether or not the settings select them.
+        annotated: The routes, the Gateways and the objects with pic's annotations, whether or not
+            the settings select them.
     """
 
     partial: bool = False
@@ -148,6 +203,14 @@ class FilesRead:
     misspelt: tuple[Misspelt, ...] = ()
     producers: tuple[Producer, ...] = ()
     unrendered: tuple[Unrendered, ...] = ()
+    entries: tuple[FileEntry, ...] = field(default=(), repr=False)
+    has_base: bool = False
+    changed: Mapping[Ref, Change] = field(default_factory=dict)
+    is_rendered: bool = False
+    chooses_by_path: bool = False
+    transformers: tuple[Ref, ...] = ()
+    render_failure: str = ""
+    fails_anew: bool = False
     unfilled: tuple[str, ...] = ()
     unused: tuple[Unused, ...] = ()
     secrets: Mapping[tuple[str, str], bool | None] = field(default_factory=dict)
@@ -160,6 +223,12 @@ class FilesRead:
     def usable_secrets(self) -> frozenset[tuple[str, str]]:
         """The Secrets that have pic's label, or may get it from their controller."""
         return frozenset(key for key, label in self.secrets.items() if label is not False)
+
+    @property
+    def unreviewed(self) -> tuple[Unrendered, ...]:
+        """What the branch changes or may change with an unknown effect, the most urgent first."""
+        found = (it for it in self.unrendered if it.change is not Change.UNCHANGED)
+        return tuple(sorted(found, key=lambda it: it.urgency))
 
     @property
     def ingresses(self) -> int:

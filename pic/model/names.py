@@ -40,6 +40,8 @@ SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 INGRESS, HTTP_ROUTE, GATEWAY = "Ingress", "HTTPRoute", "Gateway"
 # It asks for ports, where the others ask for hosts.
 SERVICE = "Service"
+# The end of the name that a review of files gives the Service which a Gateway will get.
+ASSUMED_SERVICE = "-assumed-service"
 POD = "Pod"
 GATEWAY_API = "gateway.networking.k8s.io"
 # The kinds that ask for hosts. Kubernetes deletes our objects together with them.

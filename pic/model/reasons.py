@@ -237,11 +237,11 @@ class Reason(StrEnum):
         "The flag --exclude left files out, so a report does not show what they contain.",
         "Nothing, if kubectl does not apply these files either.",
     )
-    FILE_SKIPPED = _warning(
+    FILE_SKIPPED = _normal(
         "FileSkipped",
         "A file cannot be read, or it defines an object differently than another file does."
         " pic left it out, because of --skip-broken or because both sides of an offline review"
-        " have the same content.",
+        " have the same content. Only the first is a warning.",
         "Correct the file, or leave it out with --exclude. A template has to be rendered first.",
     )
     FOREIGN_ANNOTATION = _normal(
@@ -444,15 +444,15 @@ class Reason(StrEnum):
         " Ingress. If the files create the object's namespace, the Ingress also gets"
         " BackendNotFound or TunnelNotFound, but its host is still planned.",
     )
-    NOT_RENDERED = _warning(
+    NOT_RENDERED = _normal(
         "NotRendered",
-        "The files contain the input of a tool that generates Ingresses, but not its output."
-        " Examples are a kustomization, a HelmRelease, an Argo CD Application and a values file."
-        " A variable without a value also causes this notice. If a branch changes such an object"
-        " or file, --expect-no-changes fails.",
+        "The files contain something whose effect on hosts pic cannot show, such as a patch, a"
+        " HelmRelease, a values file or a variable without a value. If a branch changes it, the"
+        " change is not reviewed, and --expect-no-changes fails. That is a warning, unless only"
+        " the version of a chart changes.",
         lambda: (
-            "Render both branches, and pass the output. For a kustomization, pass its folder with"
-            f" --render kustomize. For Argo CD, Flux and others, see {wording.command('help')}"
+            "Render both branches with --render or --render-command. If the file is not applied,"
+            f" leave it out with --exclude. See {wording.command('help')}"
             " review-a-pull-request#helm-kustomize-argo-cd-and-flux."
         ),
     )

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from pic.core.frozen import frozen
-from pic.model.files import FilesRead, ProducerChange
+from pic.model.files import FilesRead
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
@@ -65,13 +65,8 @@ class Comparison:
         if self.notices_before is None:
             return review
         files = self.context.snapshot.files or FilesRead()
-        # Objects that produce manifests, such as a HelmRelease, which the branch may change and pic
-        # cannot render.
-        unrendered = tuple(
-            it for it in files.unrendered if it.change is not ProducerChange.UNCHANGED
-        )
         # `outside` has the PangolinResources that the branch itself adds, changes or removes.
-        review = replace(review, outside=self.outside, unrendered=unrendered)
+        review = reviews.with_account(replace(review, outside=self.outside), files)
         return reviews.hide_notices(review, self.notices_before)
 
 

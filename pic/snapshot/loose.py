@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from pic.core.json_values import Raw, text
 from pic.model.names import GATEWAY_API
+from pic.model.notices import Ref
 
 
 def part(value: object, *path: str) -> Raw:
@@ -52,6 +53,12 @@ def texts_in(value: object) -> Iterator[str]:
             waiting.extend((*item, *item.values()))
         elif isinstance(item, list):
             waiting.extend(item)
+
+
+def ref_of(body: Raw) -> Ref:
+    """Return the kind, the namespace and the name of an object."""
+    place = word(body, "metadata", "namespace"), word(body, "metadata", "name")
+    return Ref(text(body.get("kind")), *place)
 
 
 def group_of(body: Raw) -> str:

@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -11,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from dev.programs import helm
+from tests.support.commits import Repository
 from tests.support.fakes import run_pic
 from tests.support.installed import required
 from tests.support.reviews import DIFF, SSO, Capture, checkout, ingress, thing, write
@@ -60,26 +60,31 @@ def test_a_chart_replaces_the_live_ingress_only_with_its_release_name(capsys: Ca
     assert held(out) == LOST
 
 
+def test_a_chart_learns_that_the_cluster_has_ingresses(capsys: Capture) -> None:
+    condition = '{{ if .Capabilities.APIVersions.Has "networking.k8s.io/v1/Ingress" }}'
+    guarded = f"{condition}{CHART['templates/ingress.yaml']}{{{{ end }}}}"
+    write("base", {**CHART, "templates/ingress.yaml": guarded, "values.yaml": LOGIN})
+    write("branch", {**CHART, "templates/ingress.yaml": guarded, "values.yaml": NO_LOGIN})
+
+    assert held(run_pic(capsys, *DIFF, "--render", "helm=shop", "--output", "json")[1]) == LOST
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("dropped_in", ["valuesObject", "values", "a file"])
-def test_the_recipe_for_argo_cd_shows_a_lost_login(dropped_in: str) -> None:
-    if not shutil.which("yq"):
-        pytest.skip("needs yq")
-    write("chart", CHART)
-    for folder in ("base", "."):
-        is_dropped = folder == "."
-        inline = json.loads(NO_LOGIN) if is_dropped and dropped_in != "a file" else {}
-        own = {"values": json.dumps(inline)} if dropped_in == "values" else {"valuesObject": inline}
-        sources = [{"chart": "web", "helm": own}, {"ref": "values"}]
-        application = thing("argoproj.io/v1alpha1", "Application", "shop", {"sources": sources})
-        values = NO_LOGIN if is_dropped and not inline else LOGIN
-        write(folder, {"apps/shop.yaml": [application], "values/shop.yaml": values})
+def test_the_recipe_for_argo_cd_shows_a_lost_login(capsys: Capture) -> None:
+    repo = Repository(Path.cwd() / "repository", capsys)
+    application = thing("argoproj.io/v1alpha1", "Application", "shop", {"source": {"path": "a"}})
+    for name, content in {**CHART, "values.yaml": LOGIN}.items():
+        repo.write(f"apps/shop/{name}", content)
+    repo.write("argocd/shop.yaml", application)
+    repo.commit()
+    repo.write("apps/shop/values.yaml", NO_LOGIN)
+    repo.write("argocd/shop.yaml", {**application, "spec": {"source": {"path": "b"}}})
     (recipe,) = re.findall(r"### Argo CD\n.*?```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
-    recipe = recipe.replace("CHART", "./chart").replace("VERSION", "1.0.0")
     pic = 'pic() { "$0" -m pic "$@" --output json; }\n'
 
     done = subprocess.run(
-        ["/bin/sh", "-ec", pic + recipe, sys.executable],
+        ["/bin/sh", "-ec", pic + recipe.replace("origin/main", "main"), sys.executable],
+        cwd=repo.root,
         env={**os.environ, "PYTHONPATH": str(PAGE.parents[1])},
         capture_output=True,
         text=True,
@@ -89,3 +94,4 @@ def test_the_recipe_for_argo_cd_shows_a_lost_login(dropped_in: str) -> None:
 
     assert done.returncode == 0, done.stderr
     assert held(done.stdout) == LOST
+    assert [it["kind"] for it in json.loads(done.stdout)["unrendered"]] == ["Application"]

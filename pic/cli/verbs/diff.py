@@ -40,13 +40,20 @@ def add(verbs: common.Verbs) -> None:
         default="",
         metavar="FILE",
         help="with --offline: the chart's values or a stack file (default: the file in stacks/ of"
-        " each side, or else the defaults with the Integration API)",
+        " each side, or else pic's release in the files, or else the defaults)",
     )
     verb.add_argument(
         "--base-settings",
         default="",
         metavar="FILE",
         help="that file on the target branch (default: the same path in the base)",
+    )
+    verb.add_argument(
+        "--render-command",
+        default="",
+        metavar="CMD",
+        help="with --offline: run this shell command in a copy of each side, and review the"
+        " manifests that it prints",
     )
     verb.set_defaults(run=run)
 
@@ -59,5 +66,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return reporting.deliver(offline_diff.review(options, environment), options, environment)
     if options.settings or options.base_settings or options.complete:
         raise SettingsError(["--settings, --base-settings and --complete need --offline"])
+    if options.render_command:
+        raise SettingsError(["--render-command needs --offline"])
     comparison = reporting.compare(options, environment)
     return reporting.deliver(comparison.review, options, environment)

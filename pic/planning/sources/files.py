@@ -8,7 +8,8 @@ of a kind that was not read at all, unless the user says that the files hold eve
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.model.files import FilesRead, ProducerChange, SkippedFile, Unrendered, kustomize_command
+from pic.model.files import Change, FilesRead, Unrendered, Urgency, kustomize_command
+from pic.model.names import ASSUMED_SERVICE
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
@@ -26,9 +27,9 @@ _MOST_NAMED = 10
 _LONGEST = 120
 _RENDERING_HELP = "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
 _VERBS = {
-    ProducerChange.ADDED: "adds",
-    ProducerChange.CHANGED: "changes",
-    ProducerChange.REMOVED: "removes",
+    Change.ADDED: "adds",
+    Change.CHANGED: "changes",
+    Change.REMOVED: "removes",
 }
 
 
@@ -58,6 +59,8 @@ class Absences:
         """
         if Ref(kind, namespace, name) in self._known_absent:
             return False
+        if self.compared and kind == SERVICE and name.endswith(ASSUMED_SERVICE):
+            return True
         if self._may_exist_unread:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
         return self._may_exist_unread
@@ -107,24 +110,28 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
         yield _assumed(files.assumed)
     if files.excluded:
         yield _excluded(files.excluded)
-    yield from map(_skipped, files.skipped)
-    if files.kustomizations:
-        yield _not_rendered(files)
+    yield from _skipped(files)
     for it in files.misspelt:
         yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
-    yield from _unrendered(files.unrendered)
+    yield from _unreviewed(files)
     yield from _of_variables(files)
+    if files.has_base:
+        yield from _of_unchanged(files)
+    elif files.kustomizations:
+        yield _not_rendered(files)
 
 
-def _skipped(file: SkippedFile) -> Notice:
-    """Return the notice about a file that pic could not parse and has left out."""
-    # With a digest, the file is skipped because the base commit has the same broken content.
-    # Without one, `--skip-broken` has skipped it.
-    if file.digest:
-        message = f"pic leaves this out, and the branch does not change it: {file.problem}"
-        return Notice(Reason.FILE_SKIPPED, Ref("File", "", file.where), message)
-    about = Ref("Flag", "", "--skip-broken")
-    return Notice(Reason.FILE_SKIPPED, about, f"{file.where}: {file.problem}")
+def _skipped(files: FilesRead) -> Iterator[Notice]:
+    """Yield the notices about the files that pic could not read, and has left out."""
+    if not files.compared:
+        about = Ref("Flag", "", "--skip-broken")
+        for it in files.skipped:
+            yield Notice(Reason.FILE_SKIPPED, about, f"{it.where}: {it.problem}", urgent=True)
+    elif files.skipped:
+        first, *others = files.skipped
+        more = f". It also leaves out {_listed([it.where for it in others])}" if others else ""
+        message = f"pic leaves this out, and the branch does not change it: {first.problem}{more}"
+        yield Notice(Reason.FILE_SKIPPED, Ref("File", "", first.where), message)
 
 
 def _of_variables(files: FilesRead) -> Iterator[Notice]:
@@ -136,56 +143,54 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
             ' quote to "'
         )
         yield Notice(Reason.ANNOTATION_NOT_TEXT, about, message)
-    for variable in files.unfilled:
+    for variable in () if files.has_base else files.unfilled:
         message = (
             f"variable not filled in: {variable}. This report does not show the objects that use"
             " the variable as they would be deployed. Pass --substitute NAME=VALUE or"
             " --substitute-from FILE"
         )
-        yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message)
+        yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message, urgent=True)
 
 
-def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
-    """Yield the notices about charts and other generators whose output pic has not seen.
+def _unreviewed(files: FilesRead) -> Iterator[Notice]:
+    """Yield a warning for each change that is not reviewed, and one note for all new charts."""
+    charts = [it for it in files.unreviewed if it.urgency is Urgency.CHART_VERSION]
+    yield from (of_unreviewed(it) for it in files.unreviewed if it not in charts)
+    if charts:
+        message = f"the new version of the chart of {_listed([it.about.title for it in charts])}"
+        yield Notice(Reason.NOT_RENDERED, charts[0].about, f"{message} is not rendered")
+    if files.render_failure:
+        about = Ref("Flag", "", "--render-command")
+        yield Notice(Reason.NOT_RENDERED, about, files.render_failure, urgent=files.fails_anew)
 
-    A generator that the reviewed branch may change gets its own notice, and the unchanged ones
-    share one. An item with a `setting` is no generator, but an object that the review can read only
-    with that setting.
-    """
-    for it in found:
-        if it.setting:
-            message = (
-                "the branch changes this object, which has or had pic's annotations. Without"
-                f" {wording.setting(it.setting)}, this report does not show all of the effect. Pass"
-                " --settings with your stack file or the chart's values"
-            )
-            yield Notice(Reason.NOT_RENDERED, it.about, message)
-        elif it.change is not ProducerChange.UNCHANGED:
-            yield Notice(
-                Reason.NOT_RENDERED,
-                it.about,
-                f"{_unrendered_message(it)}: see {wording.command('help', _RENDERING_HELP)}",
-            )
-    # A notice for each unchanged generator would bury those about the changed ones.
-    if names := [it.about.title for it in found if it.change is ProducerChange.UNCHANGED]:
+
+def of_unreviewed(it: Unrendered) -> Notice:
+    """Return the warning about an object or a file whose effect a report does not show."""
+    if it.why:
+        return Notice(Reason.NOT_RENDERED, it.about, it.why, urgent=True)
+    # The change is unknown if there is no base branch to compare with.
+    message = "this source is not rendered, so this report does not show its hosts"
+    if it.change is not Change.UNKNOWN:
+        what = _listed([key[:_LONGEST] for key in it.through]) or "it"
         message = (
-            f"these are not rendered, and the branch does not change them: {_listed(names)};"
+            f"the branch {_VERBS[it.change]} {what}. This is not rendered, so this report does not"
+            " show whether hosts are added, are removed or lose their login"
+        )
+    message = f"{message}: see {wording.command('help', _RENDERING_HELP)}"
+    return Notice(Reason.NOT_RENDERED, it.about, message, urgent=True)
+
+
+def _of_unchanged(files: FilesRead) -> Iterator[Notice]:
+    """Yield one note on all that is not rendered, and that the branch leaves alone."""
+    names = [it.about.title for it in files.unrendered if it.change is Change.UNCHANGED]
+    names += [f"variable {it}" for it in files.unfilled]
+    names += [it.title for it in files.transformers]
+    if names:
+        message = (
+            f"these are not rendered, so hosts may be missing here: {_listed(names)};"
             f" see {wording.command('help', _RENDERING_HELP)}"
         )
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
-
-
-def _unrendered_message(it: Unrendered) -> str:
-    """Return what a report cannot show because a chart or another generator is not rendered."""
-    # The change is unknown if there is no base branch to compare with.
-    if it.change is ProducerChange.UNKNOWN:
-        return "this source is not rendered, so this report does not show its hosts"
-    # `through` lists the generator's inputs that the branch changes.
-    what = f"its input {_listed(it.through)}" if it.through else "it"
-    return (
-        f"the branch {_VERBS[it.change]} {what}, but it is not rendered, so this report does not"
-        " show whether hosts are added, are removed or lose their login"
-    )
 
 
 def _listed(names: Sequence[str]) -> str:
@@ -220,10 +225,4 @@ def _not_rendered(files: FilesRead) -> Notice:
         f" its patches are missing{also}. Pass --render kustomize with its folder, or run"
         f" {kustomize_command(first)}"
     )
-    # A review that compares two sets of files has a message of its own.
-    if files.compared:
-        message = (
-            f"this kustomization{also} is not rendered, so its prefixes and patches are missing,"
-            " and files that it does not list count too. Pass --render kustomize with its folder"
-        )
-    return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message)
+    return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message, urgent=True)

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from pic.model.notices import Notice, Reason
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.secrets import LABEL, Stamp
 
 # What a generator of kustomize adds to a name. A word of ten letters is none.
@@ -17,7 +17,14 @@ _Secrets = Mapping[tuple[str, str], bool | None]
 
 
 def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
-    """Yield a warning for each planned lock whose Secret a deployment is unlikely to find.
+    """Yield a warning for each planned lock whose Secret a deployment is unlikely to find."""
+    for resource, _, why in flaws(snapshot, plan):
+        if resource.owners:
+            yield Notice(Reason.SECRET_UNUSABLE, resource.owners[0].about, why, resource.host)
+
+
+def flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str]]:
+    """Yield the host and the stamp of each such lock, with the cause.
 
     Only manifest files that contain Secrets are checked. They may have the Secret without pic's
     label or under a name that kustomize has changed. A missing Secret counts only if the files are
@@ -39,8 +46,8 @@ def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
                 f"the files have Secrets, but not {stamp.secret}. Add that Secret, or correct the"
                 " name"
             )
-        if why and resource.owners:
-            yield Notice(Reason.SECRET_UNUSABLE, resource.owners[0].about, why, resource.host)
+        if why:
+            yield resource, stamp, why
 
 
 def _why_not_found(stamp: Stamp, secrets: _Secrets, unused_secrets: _Secrets) -> str:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.files import Unrendered
+from pic.model.files import FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import (
@@ -62,7 +62,7 @@ class Review:
         dns_only: The names that only have a DNS record, each with the word for it.
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
-        unrendered: What the branch changes, or may change, and whose output is not among the files.
+        unrendered: What the branch changes, or may change, and what is not reviewed.
         kind: What the stack makes of a host.
         offline: Whether two sets of files were compared. A digest depends on the cluster, so such
             a review has none, and offers no approval.
@@ -207,6 +207,16 @@ def of_stack(review: Review, settings: Settings) -> Review:
     return replace(review, kind=settings.capabilities.host_kind)
 
 
+def with_account(review: Review, files: FilesRead) -> Review:
+    """Return the review of a branch with what was not reviewed. What concerns hosts comes first."""
+    unreviewed = files.unreviewed
+    first = {it.about for it in unreviewed if it.urgency is Urgency.ROUTING}
+    notices = tuple(sorted(review.notices, key=lambda it: it.about not in first))
+    # With a base, every change is accounted for, so what was left out does not matter.
+    partial = bool(unreviewed) if files.has_base else review.partial
+    return replace(review, notices=notices, unrendered=unreviewed, partial=partial)
+
+
 def _unresolved(plan: Plan) -> Iterator[Record]:
     """Yield the held records, without those that wait for an acknowledgement."""
     waiting = {held.host for held in plan.held}
@@ -262,10 +272,10 @@ def as_json(review: Review) -> Json:
         - `access`, `accessBefore`: `public`, `login`, `blocked` or `off`; null if unknown.
         - `login`, `block`: True or false; null if unknown.
         - `remark`: What pic has noticed about the object.
-    - `unrendered`: The changes whose output is not among the files, if any.
+    - `unrendered`: The changes that are not reviewed, if any.
         - `change`: `added`, `changed` or `removed`; `unknown` without --base.
         - `kind`, `namespace`, `name`: The object, or a file if the kind is `File`.
-        - `inputs`: Those inputs of the object that the branch changes.
+        - `inputs`: The keys that the branch changes in a release or a values file.
     - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
     - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
       of the resource in `takenOver`. `loses` names the dashboard's settings that an update deletes.

@@ -6,7 +6,7 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from pic.model.files import ProducerChange
+from pic.model.files import Change
 from pic.model.notices import Level
 from pic.model.plan import ReadFailure
 from pic.model.policy import AccessLevel
@@ -28,7 +28,10 @@ def totals(review: Review) -> str:
 
 def counts(review: Review) -> list[str]:
     """Return how much a review has of each kind, such as `1 to add` and `1 held`."""
-    found = [*unknowns(review), *work(review)] or [no_changes(review)]
+    found = [*unknowns(review), *work(review)]
+    # Between two commits, a held change is a change of the branch.
+    if not (found or (review.offline and review.changes.held)):
+        found = [no_changes(review)]
     return [*found, *concerns(review)]
 
 
@@ -64,7 +67,7 @@ def concerns(review: Review) -> list[str]:
 
 def unknowns(review: Review) -> list[str]:
     """Return what a review cannot judge: unread targets, unrendered objects, and settings."""
-    found = [*incomplete(review.changes.unread), *_unrendered(review)]
+    found = [*incomplete(review.changes.unread), _unreviewed(review)]
     found.append(_many(len(review.perhaps_removed), "host may be removed", "hosts may be removed"))
     if review.changes_settings:
         found.append("settings change with an unknown effect")
@@ -111,23 +114,19 @@ def _risks(review: Review) -> Iterator[str]:
 def no_changes(review: Review) -> str:
     """Return the words for a review without changes, which claim no more than was read."""
     if review.unrendered:
-        return "the effect of what is not rendered is unknown"
+        return "the effect of what is not reviewed is unknown"
     nothing = "no changes to deploy" if review.changes.held else "no changes"
     return f"{nothing} in what was read" if review.partial else nothing
 
 
-def _unrendered(review: Review) -> Iterator[str]:
-    unknown = sum(it.change is ProducerChange.UNKNOWN for it in review.unrendered)
-    unselected = sum(bool(it.setting) for it in review.unrendered)
-    yield _many(
-        unselected,
-        "change not reviewed for lack of settings",
-        "changes not reviewed for lack of settings",
-    )
-    yield _many(
-        len(review.unrendered) - unknown - unselected, "change not rendered", "changes not rendered"
-    )
-    yield _many(unknown, "object not rendered", "objects not rendered")
+def _unreviewed(review: Review) -> str:
+    """Return how many changes are not reviewed, and the first of them."""
+    found = review.unrendered
+    # Without the files of the target branch, pic cannot tell whether anything changes.
+    if any(it.change is Change.UNKNOWN for it in found):
+        return _many(len(found), "object not rendered", "objects not rendered")
+    count = _many(len(found), "change not reviewed", "changes not reviewed")
+    return count and f"{count} ({groups.listed([it.about.title for it in found])})"
 
 
 def incomplete(read_failures: Sequence[ReadFailure]) -> list[str]:

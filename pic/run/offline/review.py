@@ -6,14 +6,19 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Approve, Remedy
-from pic.model.notices import Notice
+from pic.model.files import Change, FilesRead, Unrendered
+from pic.model.notices import Notice, Reason
+from pic.model.plan import Plan, Snapshot
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes
+from pic.planning.classification import Action, classify
 from pic.planning.decision_log import FullDecisionLog
+from pic.planning.sources import files as file_notices
+from pic.planning.sources import secret_names
 from pic.report.plans.review import Review
 from pic.run import plan_steps, stack_config
 from pic.run.comparison import Comparison
-from pic.run.offline import unselected
+from pic.run.offline import unseen
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
 from pic.run.readers import Reading
@@ -57,17 +62,17 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
 
     `applied` has the objects without the branch (`before`) and with it (`after`).
     """
-    # The default settings ignore some objects, so the review names their changes separately.
-    if not settings.has_file:
-        applied = unselected.with_missed_changes(applied, settings.branch)
     base, branch = _config(settings, settings.base), _config(settings, settings.branch)
     missing_secrets = dict.fromkeys(
         applied.new_secrets, Secret(problem="only the branch has the Secret")
     )
     before = replace(assemble.snapshot(applied.before), secrets=missing_secrets)
+    before = _with_unusable_secrets(base, before)
     baseline = Baseline(base, before)
     after = baseline.deployed_in(branch, assemble.snapshot(applied.after))
+    after = _with_unusable_secrets(branch, after)
     context = _without_digests(gather(branch, Reading(after, observed=True), FullDecisionLog))
+    context = _with_unseen_changes(context, applied, settings, baseline.plan, before)
     # The review hides the notices that the base has too.
     base_notices = set(map(_without_remedy, baseline.plan.notices))
     about_untouched = (it for it in context.plan.notices if it.about not in applied.touched)
@@ -83,6 +88,42 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     context = replace(context, plan=plan, changes=_without_empty_lists(context.changes))
     comparison = Comparison(settings.stack, context, hidden, applied.outside)
     return Compared(comparison, baseline.refused_and_dropped(plan))
+
+
+def _with_unusable_secrets(config: StackConfig, snapshot: Snapshot) -> Snapshot:
+    """Return a snapshot in which a Secret that the files show to be wrong serves no lock."""
+    if not (config.settings.read_secrets and snapshot.files and snapshot.files.secrets):
+        return snapshot
+    flaws = secret_names.flaws(snapshot, plan_steps.plan_for(config, snapshot))
+    unusable = {(stamp.namespace, stamp.name): Secret(problem=why) for _, stamp, why in flaws}
+    return replace(snapshot, secrets={**snapshot.secrets, **unusable})
+
+
+def _with_unseen_changes(
+    context: RunContext, applied: Applied, settings: SideSettings, base: Plan, before: Snapshot
+) -> RunContext:
+    """Complete the account of the branch with what only the two plans can tell."""
+    files, plan = context.snapshot.files or FilesRead(), context.plan
+    found: list[Unrendered] = []
+    if not settings.has_file:
+        found += unseen.for_lack_of_settings(applied.base_files, files, settings.branch)
+    # A setting is like an object on which every host depends.
+    changed = dict.fromkeys((it.about for it in settings.notices if not it.urgent), Change.CHANGED)
+    files = replace(files, changed={**files.changed, **changed})
+    files = replace(files, unrendered=(*files.unrendered, *found))
+    hosts = {it.host for it in classify(context.changes) if it.action is not Action.KEEP}
+    hosts.update(it.host for it in context.changes.held)
+    hosts.update(it.host or "" for it in plan.notices if it.reason is Reason.PROXY_LOGIN_LOST)
+    proxied = unseen.open_routes(before, settings.base, base)
+    proxied |= unseen.open_routes(context.snapshot, settings.branch, plan)
+    unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).changes())
+    files = replace(files, unrendered=(*files.unrendered, *unshown))
+    notices = (*plan.notices, *map(file_notices.of_unreviewed, (*found, *unshown)))
+    return replace(
+        context,
+        snapshot=replace(context.snapshot, files=files),
+        plan=replace(plan, notices=notices),
+    )
 
 
 def review_of(compared: Compared, settings: SideSettings) -> Review:

@@ -1,7 +1,7 @@
 """Finds the settings of the base and of the branch, and says how they differ."""
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field
 from enum import Enum
 from pathlib import Path
@@ -9,6 +9,7 @@ from pathlib import Path
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
+from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
 from pic.run import stack_config
 from pic.settings.fields import FIELDS
@@ -17,6 +18,7 @@ from pic.settings.stack_file import StackFile, short_name, stacks
 from pic.settings.targets import TargetName
 from pic.snapshot.files import settings_file
 from pic.snapshot.files.sides import Sides
+from pic.snapshot.loose import ref_of
 
 # These choose servers, take over what others made, or let changes pass the guard. What they do to
 # hosts depends on more than the files.
@@ -41,6 +43,7 @@ class Choice:
         pairs: Settings as `KEY=VALUE`, for both sides.
         variables: The values of `${NAME}` in the file of the branch.
         base_variables: The same for the base.
+        releases: Returns the releases of pic's chart in the branch's files, like `base_releases`.
     """
 
     stack: str = ""
@@ -50,6 +53,8 @@ class Choice:
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     base_variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    releases: Callable[[], Sequence[Raw]] = tuple
+    base_releases: Callable[[], Sequence[Raw]] = tuple
 
 
 @frozen
@@ -72,18 +77,15 @@ class SideSettings:
 def load(sides: Sides, choice: Choice) -> SideSettings:
     """Return the settings of the base and of the branch, with notices on how they differ.
 
-    If only one side has a settings file, both sides use that file. If neither has one, both get the
-    default settings for the Integration API.
+    If only one side has a settings file, both sides use that file. If neither has one, pic's
+    release in the files has the settings. Without that, both get the Integration API's defaults.
 
     Raises:
         SettingsError: A file is wrong, or it is not clear which stack the user means.
     """
     stack, base_file, branch_file = _settings_files(sides, choice)
     if branch_file is None:
-        settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
-        assumed = settings.capabilities.host_kind.target
-        assumption = f"It has no file with settings, and assumes {assumed}."
-        return SideSettings(stack, settings, settings, assumption=assumption, has_file=False)
+        return _of_releases(stack, choice)
     if base_file and os.path.lexists(base_file) and not os.path.lexists(branch_file):
         settings = _of_base(base_file, choice)
         return SideSettings(stack, settings, settings, (_only_on("base", base_file),))
@@ -96,6 +98,34 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
         return SideSettings(stack, branch, branch, (_only_on("branch", branch_file),))
     base = _of_base(base_file, choice)
     return SideSettings(stack, base, branch, tuple(_changed(base, branch)))
+
+
+def _of_releases(stack: str, choice: Choice) -> SideSettings:
+    """Return the settings of pic's one release in the files, or else the defaults.
+
+    Raises:
+        SettingsError: The branch changes that release so that its settings are wrong.
+    """
+    olds, news = choice.base_releases(), choice.releases()
+    if not (olds or news):
+        return _defaults(stack, choice, "It has no file with settings")
+    if (count := max(len(olds), len(news))) > 1:
+        return _defaults(stack, choice, f"It needs --settings to choose among {count} releases")
+    old, new = (olds or news)[0], (news or olds)[0]
+    title = ref_of(new).title
+    try:
+        base = _parsed(settings_file.of_chart([old], choice.base_variables or None, title), choice)
+    except SettingsError as error:
+        return _defaults(stack, choice, f"It cannot use the settings of {error.problems[0]}")
+    branch = _parsed(settings_file.of_chart([new], choice.variables or None, title), choice)
+    assumption = f"It uses the settings of {title}."
+    return SideSettings(stack, base, branch, tuple(_changed(base, branch)), assumption)
+
+
+def _defaults(stack: str, choice: Choice, why: str) -> SideSettings:
+    settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
+    assumption = f"{why}, and assumes {settings.capabilities.host_kind.target}."
+    return SideSettings(stack, settings, settings, assumption=assumption, has_file=False)
 
 
 def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:

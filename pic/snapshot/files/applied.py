@@ -7,15 +7,14 @@ from dataclasses import replace
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.model.files import FilesRead, Misspelt, ProducerChange, Unrendered
+from pic.model.files import Change, EntryRole, FilesRead, Misspelt, SkippedFile, Unrendered
 from pic.model.notices import Ref
 from pic.model.plan import OutsideExposure
 from pic.planning.sources.files import DEFAULT_CLASS
 from pic.settings.kinds import CONFIG_MAP, INGRESS_CLASS, RESOURCE, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import branch, default_class, outside, overlay, unrendered
-from pic.snapshot.files.feeds import FILE
+from pic.snapshot.files import account, branch, default_class, outside, overlay
 from pic.snapshot.files.unfilled import variable_of
 
 # The oldest source wins a contested host, so those of the base need an age. Any date will do.
@@ -30,6 +29,7 @@ class Applied:
         touched: The objects that the branch adds, changes or deletes.
         outside: What it does to PangolinResources.
         new_secrets: The Secrets that it adds, or gives pic's label.
+        base_files: All that was read of the base, of which `before` has only a part.
     """
 
     before: RawSnapshot
@@ -37,6 +37,7 @@ class Applied:
     touched: frozenset[Ref]
     outside: tuple[OutsideExposure, ...]
     new_secrets: frozenset[tuple[str, str]]
+    base_files: FilesRead
 
 
 def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: bool) -> Applied:
@@ -52,8 +53,8 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         ManifestError: An unreadable file or a variable without a value hides what the branch does.
     """
     old_files, new_files = old.files or FilesRead(), new.files or FilesRead()
-    _refuse_unread_changes(new_files, old_files)
-    _refuse_unread_changes(old_files, new_files)
+    skipped = _unchanged_skipped(new_files, old_files)
+    _unchanged_skipped(old_files, new_files)
     olds, news = _by_ref(old), _by_ref(new)
     touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
     gone = {ref: body for ref, body in olds.items() if ref in touched}
@@ -64,16 +65,16 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     before = _aged(overlay.lay_over(empty, old), origins)
     after = overlay.lay_over(overlay.remove(before, old, new), new, old)
 
-    unshown = unrendered.compared(new_files.producers, old_files.producers)
+    accounted = account.of(new_files, old_files)
+    made = {it.about for it in (*new_files.producers, *old_files.producers)}
+    unshown = [it for it in accounted.unrendered if it.about in made]
     files = replace(
-        new_files,
+        accounted,
+        skipped=skipped,
         partial=not complete,
         compared=True,
-        absent=_absent(
-            _existing(olds) - _existing(news), unshown, ProducerChange.ADDED, ProducerChange.CHANGED
-        ),
+        absent=_absent(_existing(olds) - _existing(news), unshown, Change.ADDED, Change.CHANGED),
         namespaces=_whole_namespaces(new_files),
-        unrendered=unshown,
         unfilled=tuple(sorted(unfilled)),
     )
     old_mistakes, old_unused = set(map(_mistake, old_files.misspelt)), set(old_files.unused)
@@ -81,11 +82,10 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     base_files = FilesRead(
         partial=not complete,
         compared=True,
-        absent=_absent(_existing(news) - _existing(olds), unshown, ProducerChange.REMOVED),
+        absent=_absent(_existing(news) - _existing(olds), unshown, Change.REMOVED),
         namespaces=_whole_namespaces(old_files),
         misspelt=tuple(it for it in new_files.misspelt if _mistake(it) in old_mistakes),
         unused=tuple(it for it in new_files.unused if it in old_unused),
-        annotated=old_files.annotated,
         secrets=old_files.secrets,
         unquoted=old_files.unquoted,
     )
@@ -95,6 +95,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         touched,
         outside.exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
         new_files.usable_secrets - old_files.usable_secrets,
+        old_files,
     )
 
 
@@ -110,11 +111,9 @@ def _existing(bodies: Mapping[Ref, Raw]) -> set[Ref]:
     return set(bodies)
 
 
-def _absent(
-    missing: set[Ref], unshown: Iterable[Unrendered], *changes: ProducerChange
-) -> frozenset[Ref]:
+def _absent(missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change) -> frozenset[Ref]:
     """Return what a side surely lacks. A chart with one of these changes may have its Services."""
-    if any(it.change in changes and it.about.kind != FILE for it in unshown):
+    if any(it.change in changes for it in unshown):
         return frozenset(it for it in missing if it.kind != SERVICE)
     return frozenset(missing)
 
@@ -124,13 +123,20 @@ def _mistake(it: Misspelt) -> Misspelt:
     return replace(it, where="")
 
 
-def _refuse_unread_changes(side: FilesRead, other: FilesRead) -> None:
-    """Refuse what pic cannot read on one side, unless the other side has the same content."""
-    extra = Counter(it.digest for it in side.skipped) - Counter(it.digest for it in other.skipped)
+def _unchanged_skipped(side: FilesRead, other: FilesRead) -> tuple[SkippedFile, ...]:
+    """Return what pic cannot read on one side, and the other side has with the same content.
+
+    Raises:
+        ManifestError: The branch changes such a file, and it is a manifest on either side.
+    """
+    digests = [Counter(it.digest for it in files.skipped) for files in (side, other)]
+    changed = digests[0] - digests[1]
+    with_objects = {it.place for it in other.entries if it.role is not EntryRole.FILE}
     for it in side.skipped:
-        if it.digest in extra:
+        if it.digest in changed and (not it.place or it.place in with_objects):
             advice = "If the file is not applied to this cluster, leave it out with --exclude"
             raise ManifestError(it.where, f"{it.problem}\n{advice}")
+    return tuple(it for it in side.skipped if it.digest not in changed)
 
 
 def _by_ref(raw: RawSnapshot) -> dict[Ref, Raw]:

@@ -8,17 +8,20 @@ import os
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import field, replace
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError, SettingsError
 from pic.core.frozen import frozen
-from pic.model.files import FilesRead, Unrendered
+from pic.core.json_values import Raw
+from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.operators import Schema
 from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
 from pic.planning.sources import selection
 from pic.settings.kinds import (
     BY_NAME,
+    GATEWAY,
     HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
@@ -30,11 +33,11 @@ from pic.settings.kinds import (
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import default_class, manifests, outside, overlay, unrendered
+from pic.snapshot.files import account, default_class, manifests, outside, overlay
 from pic.snapshot.files.manifest_files import STDIN
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.unfilled import is_nameless, variable_of
-from pic.snapshot.loose import word
+from pic.snapshot.loose import kind_of, maps_at, word
 
 # What `helm template` calls a release whose name it was not told.
 _NAMELESS_RELEASE = "release-name"
@@ -73,7 +76,7 @@ class Branch:
     @property
     def careful_options(self) -> FileOptions:
         """The options, without a guess that could hide a deletion."""
-        return replace(self.options, guess=not self.deletes)
+        return replace(self.options, guess=not self.deletes, listed=bool(self.base))
 
 
 @frozen
@@ -219,9 +222,10 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     # With a variable in its name, pic cannot tell whether the branch deletes an object.
     unfilled += [it for it in unfilled_old if is_nameless(it.body)]
     files = new.files or FilesRead()
+    if branch.base:
+        files = account.of(files, old.files or FilesRead())
     files = replace(
-        files,
-        unrendered=_unrendered(files, old.files if branch.base else None, removed.files),
+        _with_removed(files, removed.files or FilesRead()),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
     after = overlay.lay_over(remaining, filled, old)
@@ -247,13 +251,13 @@ def _said_of_objects(files: FilesRead | None) -> FilesRead | None:
     return files and FilesRead(unused=files.unused, secrets=files.secrets, unquoted=files.unquoted)
 
 
-def _unrendered(
-    new: FilesRead, old: FilesRead | None, removed: FilesRead | None
-) -> tuple[Unrendered, ...]:
-    known = {it.about for it in (*new.producers, *(old.producers if old else ()))}
-    gone = [it for it in (removed.producers if removed else ()) if it.about not in known]
-    rest = unrendered.compared(new.producers, old.producers) if old else new.unrendered
-    return (*rest, *unrendered.compared((), gone))
+def _with_removed(files: FilesRead, removed: FilesRead) -> FilesRead:
+    """Return the files of a branch with the producers of `--removed` that they do not have."""
+    known = {it.about for it in files.producers} | {it.about for it in files.unrendered}
+    gone = (Unrendered(it.about, Change.REMOVED) for it in removed.producers)
+    return replace(
+        files, unrendered=(*files.unrendered, *(it for it in gone if it.about not in known))
+    )
 
 
 def _refuse_nameless_release(new: RawSnapshot, live: RawSnapshot) -> None:
@@ -323,16 +327,27 @@ def _refuse_changed(
 
 
 def is_foreign(kind: str, body: Mapping[str, object], settings: Settings) -> bool:
-    """Say whether an object is an Ingress of another class, whatever its variables are."""
+    """Say whether an object is for another class or Gateway, whatever its variables are."""
+    if kind == HTTP_ROUTE:
+        parents = [*maps_at(body, "spec", "parentRefs")]
+        return bool(parents) and all(_is_unlisted(it, body, settings) for it in parents)
     name = manifests.class_of(body) if kind == INGRESS else ""
     return bool(name) and "${" not in name and not selection.may_be_ours(name, settings)
+
+
+def _is_unlisted(parent: Raw, route: Raw, settings: Settings) -> bool:
+    namespace = word(parent, "namespace") or word(route, "metadata", "namespace")
+    name = f"{namespace}/{word(parent, 'name')}"
+    if "${" in name or kind_of(parent, GATEWAY) != GATEWAY:
+        return False
+    return not any(fnmatchcase(name, it.gateway) for it in settings.gateways)
 
 
 def unfilled_problem(variable: str, kind: str) -> str:
     """Return why pic cannot review a changed object that has a variable without a value."""
     return (
         f"variable not filled in: {variable}. pic cannot tell what this {kind} changes. Pass"
-        " --substitute NAME=VALUE or --substitute-from FILE"
+        " --substitute NAME=VALUE or --substitute-from FILE. A made-up value will do for a secret"
     )
 
 

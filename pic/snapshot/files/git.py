@@ -11,6 +11,7 @@ from pic.core.frozen import frozen
 
 _SUBMODULE_MODE = "160000"
 _ORIGIN = "origin"
+_CREDENTIALS = re.compile(r"^(https?://)[^/]*@")
 _IN_PIPELINE = "or check out with fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on GitLab"
 _DEEPEN = f"This clone is shallow. Run git fetch --unshallow, {_IN_PIPELINE}"
 
@@ -76,7 +77,9 @@ class Repository:
         index, folder = str(scratch / "index"), scratch / "base"
         folder.mkdir()
         self._output("read-tree", commit, GIT_INDEX_FILE=index)
-        self._output("checkout-index", "--all", f"--prefix={folder}/", GIT_INDEX_FILE=index)
+        # Git LFS would download each of its files, for which a job may lack the credentials.
+        words = "checkout-index", "--all", f"--prefix={folder}/"
+        self._output(*words, GIT_INDEX_FILE=index, GIT_LFS_SKIP_SMUDGE="1")
         return folder
 
     def tracks(self, path: Path) -> bool:
@@ -100,6 +103,34 @@ class Repository:
         links = (it for it in entries if it.startswith(_SUBMODULE_MODE))
         return [self.root / it.partition("\t")[2] for it in links]
 
+    def stored_elsewhere(self, commit: str) -> set[Path]:
+        """Return the submodules of a commit and of the checkout, and the files of Git LFS."""
+        staged = self._names("ls-files", "--stage")
+        links = (it.partition("\t")[2] for it in staged if it.startswith(_SUBMODULE_MODE))
+        of_lfs = self._names("ls-files", "--", ":(attr:filter=lfs)", GIT_LITERAL_PATHSPECS="0")
+        return {*self.submodules(commit), *(self.root / it for it in (*links, *of_lfs))}
+
+    def changed_since(self, commit: str) -> set[Path]:
+        """Return the tracked files in which the checkout differs from a commit."""
+        words = "diff", "--name-only", "--no-renames", "--ignore-submodules=none", commit, "--"
+        return {self.root / it for it in self._names(*words, GIT_OPTIONAL_LOCKS="0")}
+
+    def ignored(self) -> list[Path]:
+        """Return the untracked files and folders that git ignores."""
+        words = "ls-files", "--others", "--ignored", "--exclude-standard", "--directory"
+        return [self.root / it for it in self._names(*words)]
+
+    def copy_origin(self, folder: Path) -> None:
+        """Make a folder a repository whose remote `origin` is this one's, without credentials."""
+        url = self._run("remote", "get-url", _ORIGIN).stdout.strip()
+        copy = Repository(folder)
+        copy._output("init", "--quiet")
+        if url:
+            copy._output("config", f"remote.{_ORIGIN}.url", _CREDENTIALS.sub(r"\1", url))
+
+    def _names(self, command: str, *words: str, **variables: str) -> list[str]:
+        return list(filter(None, self._output(command, "-z", *words, **variables).split("\0")))
+
     def _output(self, *words: str, **variables: str) -> str:
         result = self._run(*words, **variables)
         if result.returncode:
@@ -109,8 +140,8 @@ class Repository:
     def _run(self, *words: str, **variables: str) -> subprocess.CompletedProcess[str]:
         try:
             return subprocess.run(  # noqa: S603 - no shell
-                ["git", "--literal-pathspecs", "-C", str(self.root), *words],  # noqa: S607 - the user's git
-                env={**os.environ, **variables},
+                ["git", "-C", str(self.root), *words],  # noqa: S607 - the user's git
+                env={**os.environ, "GIT_LITERAL_PATHSPECS": "1", **variables},
                 capture_output=True,
                 encoding="utf-8",
                 errors="surrogateescape",

@@ -8,13 +8,30 @@ import os
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePath
+from typing import NamedTuple, TypeVar
 
-from pic.core.json_values import Raw
-from pic.snapshot.files.feeds import CHART
-from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
+from pic.core.json_values import Raw, text
+from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
 from pic.snapshot.loose import group_of, maps_at, part, word
 
-_OF_FLUX = "kustomize.toolkit.fluxcd.io"
+OF_FLUX = "kustomize.toolkit.fluxcd.io"
+Value = TypeVar("Value")
+
+
+class Placement(NamedTuple):
+    """What the tools that apply a file do to its objects.
+
+    Attributes:
+        namespace: Empty if they give none.
+        overrides: Whether that namespace also replaces one that an object names.
+        variables: The names and values in `postBuild.substitute` of Flux.
+        is_ambiguous: Whether several tools apply the file in different ways.
+    """
+
+    namespace: str = ""
+    overrides: bool = False
+    variables: tuple[tuple[str, str], ...] = ()
+    is_ambiguous: bool = False
 
 
 class Layout:
@@ -27,7 +44,7 @@ class Layout:
         charts = (PurePath(it).parent for it in files if it.endswith(f"/{CHART}"))
         self._templates = {chart / "templates" for chart in charts}
         # By paths relative to the top of the repository, which may be any folder above the files.
-        self._targets: dict[tuple[str, ...], set[str]] = defaultdict(set)
+        self._targets: dict[tuple[str, ...], set[Placement]] = defaultdict(set)
         self._defaults: dict[tuple[str, ...], set[str]] = defaultdict(set)
         for path, documents in files.items():
             for document in documents:
@@ -35,8 +52,11 @@ class Layout:
 
     def _add(self, file: PurePath, body: Raw) -> None:
         spec = part(body, "spec")
-        if group_of(body) == _OF_FLUX:
-            self._targets[_parts(spec)].add(word(spec, "targetNamespace"))
+        if group_of(body) == OF_FLUX:
+            variables = part(spec, "postBuild", "substitute").items()
+            pairs = tuple(sorted((name, text(value)) for name, value in variables))
+            target = word(spec, "targetNamespace")
+            self._targets[_parts(spec)].add(Placement(target, bool(target), pairs))
         elif (group_of(body), body.get("kind")) == ("argoproj.io", "Application"):
             for source in (*maps_at(spec, "source"), *maps_at(spec, "sources")):
                 self._defaults[_parts(source)].add(word(spec, "destination", "namespace"))
@@ -62,41 +82,61 @@ class Layout:
         """Say whether a file is among the templates of a Helm chart."""
         return not self._templates.isdisjoint(PurePath(path).parents)
 
-    def namespace_of(self, path: str) -> str:
-        """Return the namespace of a file's objects; empty if they get none, or several."""
-        found: set[str] = set()
-        waiting, seen = [(PurePath(path), "")], set[tuple[PurePath, str]]()
+    def placement_of(self, path: str) -> Placement:
+        """Return what happens to a file's objects. It lacks whatever the tools disagree about."""
+        found = set(self._placements(PurePath(path)))
+        namespaces, variables = {it.namespace for it in found}, {it.variables for it in found}
+        return Placement(
+            min(namespaces) if len(namespaces) == 1 else "",
+            all(it.overrides for it in found),
+            min(variables) if len(variables) == 1 else (),
+            len(namespaces) > 1 or len(variables) > 1,
+        )
+
+    def _placements(self, file: PurePath) -> Iterator[Placement]:
+        """Yield a placement for each way by which a file is applied."""
+        # The last value says whether kustomizations list each step from the file to the place.
+        waiting, seen = [(file, Placement(), True)], set[tuple[PurePath, Placement, bool]]()
         while waiting:
-            place, inner = waiting.pop()
-            if (place, inner) in seen:
+            place, inner, is_listed = step = waiting.pop()
+            if step in seen:
                 continue
-            seen.add((place, inner))
+            seen.add(step)
             # The outermost kustomization wins. Flux overrides it, and Argo CD does not.
-            namespace = self._kustomizations.get(place) or inner
-            applied = {it or namespace for it in _at(self._targets, place)}
-            applied.update(namespace or it for it in _at(self._defaults, place))
+            if namespace := self._kustomizations.get(place):
+                inner = inner._replace(namespace=namespace, overrides=is_listed)
+            applied = [_under_flux(it, inner) for it in _at(self._targets, place)]
+            defaults = _at(self._defaults, place)
+            applied += [inner._replace(namespace=inner.namespace or it) for it in defaults]
             # No tool applies an object without a namespace, so a patch or a replacement sets one.
             # That is most likely the namespace of the folders above.
-            applied.discard("")
-            found.update(applied)
+            yield from (it for it in applied if it.namespace)
+            is_applied = any(it.namespace for it in applied)
+            if len(applied) == 1 and not is_applied:
+                inner = applied[0]
             if place in self._including:
-                waiting.extend((folder, namespace) for folder in self._including[place])
-            elif not applied and (namespace or place == place.parent):
-                found.add(namespace)
-            elif not applied:
+                waiting.extend((folder, inner, is_listed) for folder in self._including[place])
+            elif not is_applied and (inner.namespace or place == place.parent):
+                yield inner
+            elif not is_applied:
                 # Flux and Argo CD also apply the files of a folder that no kustomization lists.
-                waiting.append((place.parent, ""))
-        return found.pop() if len(found) == 1 else ""
+                waiting.append((place.parent, inner, False))
+
+
+def _under_flux(flux: Placement, inner: Placement) -> Placement:
+    """Return a placement once a Flux Kustomization applies it. The innermost has the variables."""
+    outer = flux if flux.namespace else inner
+    return outer._replace(variables=inner.variables or flux.variables)
 
 
 def _parts(source: Raw) -> tuple[str, ...]:
     return PurePath(word(source, "path").lstrip("/")).parts
 
 
-def _at(namespaces: Mapping[tuple[str, ...], set[str]], place: PurePath) -> set[str]:
+def _at(entries: Mapping[tuple[str, ...], set[Value]], place: PurePath) -> set[Value]:
     """Return the entry for the longest end of a path that has one."""
     ends = (place.parts[start:] for start in range(len(place.parts)))
-    return next((namespaces[end] for end in ends if end in namespaces), set())
+    return next((entries[end] for end in ends if end in entries), set())
 
 
 def _paths(folder: PurePath, kustomization: Raw, *keys: str) -> Iterator[PurePath]:

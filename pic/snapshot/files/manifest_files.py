@@ -9,9 +9,10 @@ hidden files and the files in hidden folders. `FileFilter` can leave some of the
 """
 
 import errno
+import hashlib
 import io
 import os
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
 from pathlib import Path, PurePath
@@ -25,9 +26,10 @@ from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 STDIN, STDIN_NAME = "-", "stdin"
 # Like kubectl, pic does not read `web.YAML`.
 EXTENSIONS = (".json", ".yaml", ".yml")
-# The helpers of a Helm chart. Two commits that differ in one may differ in any host.
-HELPERS = ".tpl"
+CHART = "Chart.yaml"
+_READ_BY_HELM = (CHART, "values.yaml", "templates", "charts", "crds")
 SMALLER = "pass only the objects that pic reads: Ingresses, Services, and objects of Pangolin"
+_NOT_IN_GIT = "it is a submodule or a file of Git LFS"
 # Lines that end or begin a document, and have no content.
 _MARKERS = frozenset({b"", b"---", b"..."})
 # The names by which kustomize finds the file of a folder.
@@ -45,12 +47,21 @@ class FileFilter:
         excluded: The number of files that a pattern left out.
         skipped: The broken files that were left out.
         kustomizations: The folders with a kustomization, whose files are read as they are.
+        others: The path and a digest of each file in a folder that is not read as a manifest.
     """
 
     def __init__(
-        self, exclude: Sequence[str] = (), *, skip_broken: bool = False, helpers: bool = False
+        self,
+        exclude: Sequence[str] = (),
+        *,
+        skip_broken: bool = False,
+        compared: bool = False,
+        listed: bool = False,
+        unread: Mapping[str, str] | None = None,
     ) -> None:
-        self.extensions = (*EXTENSIONS, HELPERS) if helpers else EXTENSIONS
+        """The arguments are as in `manifests.FileOptions`."""
+        self._compared, self._listed, self._unread = compared, listed, unread or {}
+        self.others: list[tuple[str, str]] = []
         written = [pattern.removeprefix("./").rstrip("/") for pattern in exclude]
         # As elsewhere, `**/x` is also the `x` of the folder itself.
         self._patterns = {*written, *(pattern.removeprefix("**/") for pattern in written)}
@@ -68,7 +79,30 @@ class FileFilter:
             for candidate in candidates
         )
 
-    def refuse(self, error: ManifestError, digest: str = "") -> None:
+    def takes(self, path: Path, real: Path, *, is_folder: bool) -> bool:
+        """Say whether to read a file or a folder. What is not read may be noted in `others`."""
+        if (digest := self._unread.get(str(real))) is not None:
+            if digest:
+                self.others.append((str(path), digest))
+                self.skipped.append(SkippedFile(str(path), _NOT_IN_GIT, digest, str(path)))
+            return False
+        is_manifest = not is_folder and path.name.endswith(EXTENSIONS)
+        is_link = os.path.islink(real)  # noqa: PTH114 - Path raises for a name that is too long
+        if is_link or not (is_manifest or is_folder):
+            self.note_other(path)
+        return is_manifest or is_folder
+
+    def note_other(self, path: Path) -> None:
+        """Note a file in `others`, if the files are to be compared."""
+        if self._listed and ".git" not in path.parts:
+            # An unreadable file counts as changed, since its path differs between the sides.
+            self.others.append((str(path), _digest(path) or os.path.realpath(path)))
+
+    def refuse_file(self, error: ManifestError, path: str) -> None:
+        """Leave out a file that pic could not open, or raise the error, as `refuse` does."""
+        self.refuse(error, _digest(Path(path)) if self._compared else "")
+
+    def refuse(self, error: ManifestError, digest: str = "", place: str = "") -> None:
         """Leave out the file that an error is about.
 
         With a digest of the content, the comparison of two commits decides whether to go on.
@@ -78,7 +112,7 @@ class FileFilter:
         """
         if not (self._skip_broken or digest):
             raise error
-        self.skipped.append(SkippedFile(error.where, error.problem, digest))
+        self.skipped.append(SkippedFile(error.where, error.problem, digest, place))
 
     def note(self, folder: str, names: Collection[str]) -> None:
         """Remember a folder if one of its files is a kustomization."""
@@ -157,7 +191,7 @@ def contents(
         try:
             content = _content(source)
         except ManifestError as error:
-            files.refuse(error)
+            files.refuse_file(error, source.where)
             continue
         total += len(content)
         if total > limits.total:
@@ -224,7 +258,7 @@ def _rendered(root: str, renderer: Renderer, limit: int) -> _Source:
 
 
 def _members(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
-    names = sorted(_names(path, reading.files))
+    names = sorted(_names(path, root, reading.files))
     if not names:
         excluded = reading.files.excluded
         without = f"the folder has no {', '.join(EXTENSIONS)} files"
@@ -233,23 +267,54 @@ def _members(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
         try:
             real = _inside(name, root, "copy the linked file into the folder")
         except ManifestError as error:
-            reading.files.refuse(error)
+            reading.files.refuse_file(error, name)
         else:
             yield _Source(name, real, partial(read_file, real, reading.limits.file))
 
 
-def _names(folder: str, files: FileFilter) -> Iterator[str]:
+def _names(folder: str, root: str, files: FileFilter) -> Iterator[str]:
     def refuse(error: OSError) -> None:
         files.refuse(_unreadable(str(error.filename), error))
 
+    def is_counted(name: str) -> bool:
+        return not files.leaves_out(place / name)
+
+    def is_taken(name: str, *, is_folder: bool = False) -> bool:
+        return files.takes(Path(path, name), Path(root, place, name), is_folder=is_folder)
+
     # Neither os.walk nor kubectl follows links to folders.
-    for path, _, members in os.walk(folder, onerror=refuse):
+    for path, folders, members in os.walk(folder, onerror=refuse):
         place = PurePath(path).relative_to(folder)
-        counted = [name for name in members if not files.leaves_out(place / name)]
+        # The files of an excluded folder are counted one by one.
+        folders[:] = [it for it in folders if not is_counted(it) or is_taken(it, is_folder=True)]
+        counted = list(filter(is_counted, members))
         manifests = [name for name in members if name.endswith(EXTENSIONS)]
         files.excluded += len(set(manifests).difference(counted))
         files.note(str(Path(path)), counted)
-        yield from (str(Path(path, name)) for name in counted if name.endswith(files.extensions))
+        yield from (str(Path(path, name)) for name in counted if is_taken(name))
+
+
+def note_unused_by_helm(paths: Sequence[str], files: FileFilter) -> None:
+    """Note the files in the folders of charts that `helm template` does not read."""
+    for chart in filter(Path.is_dir, map(Path, paths)):
+        for file in sorted(chart.rglob("*")):
+            name = file.relative_to(chart)
+            is_own = name.parts[0] in _READ_BY_HELM or name.parts[0].startswith(".")
+            if file.suffix in EXTENSIONS and not (is_own or files.leaves_out(name)):
+                files.note_other(file)
+
+
+def _digest(path: Path) -> str:
+    """Return what tells whether a file or a link has changed; empty if it cannot be read."""
+    try:
+        if path.is_symlink():
+            return f"link to {path.readlink()}"
+        if not path.is_file():
+            return ""
+        with path.open("rb") as content:
+            return hashlib.file_digest(content, "sha256").hexdigest()
+    except OSError:
+        return ""
 
 
 def _is_empty(content: str | bytes) -> bool:

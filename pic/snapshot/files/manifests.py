@@ -16,35 +16,55 @@ from typing import BinaryIO, TextIO, TypeGuard
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
 from pic.core.json_values import text as as_text
-from pic.model.files import FilesRead, Misspelt, helm_command
+from pic.model.files import (
+    FILE,
+    EntryRole,
+    FileEntry,
+    FilesRead,
+    Misspelt,
+    OutputVisibility,
+    Producer,
+    Unrendered,
+    helm_command,
+)
 from pic.model.notices import Ref
 from pic.model.secrets import LABEL
 from pic.model.unused import Unused
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName
-from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, RESOURCE, TRAEFIK, Kind
+from pic.settings.kinds import GATEWAY, HTTP_ROUTE, INGRESS, KINDS, RESOURCE, TRAEFIK, Kind
 from pic.snapshot import unused
-from pic.snapshot.files import encodings, feeds, manifest_files, unrendered, unused_values
-from pic.snapshot.files.feeds import CHART, PlainFile
-from pic.snapshot.files.layout import Layout
-from pic.snapshot.files.manifest_files import FileFilter, Renderer
+from pic.snapshot.files import encodings, listing, manifest_files, outputs, producers
+from pic.snapshot.files.layout import OF_FLUX, Layout, Placement
+from pic.snapshot.files.listing import Places
+from pic.snapshot.files.manifest_files import CHART, FileFilter, Renderer
 from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import DocumentCache, ParsedDocument, TextError, documents
-from pic.snapshot.loose import part, word
+from pic.snapshot.loose import part, ref_of, word
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
 DEFAULT_NAMESPACE = "default"
 _Raw = Mapping[str, object]
 _KINDS = {kind.name: kind for kind in KINDS}
+EVERY_KIND = tuple(_KINDS)
 _INGRESS = _KINDS[INGRESS]
 # kustomize renames a Namespace, so repositories give it a name that no cluster takes.
 _PLACEHOLDER = "_"
 _OF_KUSTOMIZE = "kustomize.config.k8s.io"
 # The controllers of the last two make a Secret, of the same name unless they say another.
 _SECRETS = ("Secret", "SealedSecret", "ExternalSecret")
+# A listed Gateway exposes its routes without any annotation.
+_OPEN_ALONE = (HTTP_ROUTE, GATEWAY)
+_OF_ORIGIN = (
+    f"{OF_FLUX}/name",
+    f"{OF_FLUX}/namespace",
+    "helm.sh/chart",
+    "app.kubernetes.io/version",
+)
+_NAMESPACED = (*_SECRETS, "HelmRelease")
 
 
 @frozen
@@ -65,6 +85,11 @@ class FileOptions:
         compared: Whether the files are one of two commits, with no cluster to place their objects.
             Their `Layout` then counts, and the caller must judge `FilesRead.skipped`.
         cache: Lets two commits share the work for the files that they have in common.
+        listed: Whether to list all objects and files, for an account of what a branch changes.
+        root: The folder that corresponds to one of the other side; empty if none is known.
+        unread: What git says in place of the content of some files and folders, by real path. An
+            empty text means that git ignores it.
+        output_name: What messages call the one file that a tool has just written; else empty.
     """
 
     namespace: str = ""
@@ -78,6 +103,20 @@ class FileOptions:
     also: Sequence[str] = ()
     compared: bool = False
     cache: DocumentCache | None = None
+    listed: bool = False
+    root: str = ""
+    unread: Mapping[str, str] = field(default_factory=dict)
+    output_name: str = ""
+
+    def filter(self) -> FileFilter:
+        """Return a new filter for the files of folders."""
+        return FileFilter(
+            self.exclude,
+            skip_broken=self.skip_broken,
+            compared=self.compared,
+            listed=self.listed,
+            unread=self.unread,
+        )
 
 
 @frozen
@@ -121,11 +160,12 @@ def read(
             unclear.
     """
     options = options or FileOptions()
-    filter_ = FileFilter(options.exclude, skip_broken=options.skip_broken, helpers=options.compared)
+    filter_, places = options.filter(), Places(paths, options.root)
     misspelt: list[Misspelt] = []
     files = list(_files(paths, stdin, filter_, options, misspelt))
+    layout = Layout({it.path: it.values for it in files} if options.compared else {})
     if options.compared:
-        files = list(_laid_out(files, filter_))
+        files = [_laid_out(it, layout, filter_, places) for it in files]
     found = [document for file in files for document in file.objects]
     if options.compared and filter_.skipped and not found:
         raise ManifestError(filter_.skipped[0].where, filter_.skipped[0].problem)
@@ -133,12 +173,14 @@ def read(
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
-    unquoted = tuple(_substituted(found, options)) if options.variables else ()
-    plain = [file.content for file in files if file.is_plain]
-    bodies, everything = [it.body for it in found], [file.content.path for file in files]
-    producers = tuple(unrendered.survey(bodies, plain, everything, options.namespace))
+    unquoted = tuple(_substituted(files, options))
+    bodies = [it.body for it in found]
+    made = tuple(outputs.survey(bodies, [it.path for it in files], options.namespace))
     if options.render is Tool.HELM:
-        producers = (*map(unrendered.with_default_values, producers), *unused_values.of(paths))
+        made = tuple(map(_without_its_values, made))
+        manifest_files.note_unused_by_helm(paths, filter_)
+    entries = tuple(_entries(files, filter_, places, options)) if options.listed else ()
+    ambiguous = (Ref(FILE, "", places.of(it.where)[0]) for it in files if it.placement.is_ambiguous)
     wanted = [document for document in found if _is_wanted(document, options)]
     ingresses = [
         it for it in wanted if _kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
@@ -147,7 +189,7 @@ def read(
     return Manifests(
         tuple(_distinct(placed, filter_, options)),
         FilesRead(
-            files=len(files),
+            files=sum(not it.error for it in files),
             objects=len(found),
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
@@ -157,8 +199,12 @@ def read(
             kustomizations=tuple(sorted(filter_.kustomizations)),
             namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
             misspelt=tuple(misspelt),
-            producers=producers,
-            unrendered=unrendered.uncompared(producers),
+            producers=made,
+            unrendered=tuple(map(Unrendered, sorted({it.about for it in made if it.is_missing}))),
+            entries=entries,
+            is_rendered=bool(options.output_name),
+            chooses_by_path=bool(layout or filter_.kustomizations),
+            transformers=(*listing.transformers(entries), *ambiguous),
             unused=tuple(_unused(found, misspelt, options)),
             secrets=dict(_secrets(bodies, options.namespace or DEFAULT_NAMESPACE)),
             unquoted=unquoted,
@@ -169,16 +215,26 @@ def read(
 
 @frozen
 class _File:
-    """A file that was read. With an `error`, it has no objects."""
+    """A file that was read. With an `error`, it has no objects.
 
-    content: PlainFile
-    objects: Sequence[Document]
+    Attributes:
+        values: Its documents, whether they are objects or not.
+        has_version: Whether the text has the word `apiVersion`, as every manifest does.
+        is_template: Whether only Helm can tell what it contains.
+    """
+
+    where: str
+    digest: str
+    values: Sequence[object]
+    objects: Sequence[Document] = ()
     error: ManifestError | None = None
+    has_version: bool = True
+    is_template: bool = False
+    placement: Placement = field(default_factory=Placement)
 
     @property
-    def is_plain(self) -> bool:
-        """Whether it has nothing that kubectl can apply."""
-        return all(_group(it.body) == _OF_KUSTOMIZE for it in self.objects)
+    def path(self) -> str:
+        return os.path.abspath(self.where)  # noqa: PTH100 - a link keeps its own name
 
 
 def _files(
@@ -188,77 +244,117 @@ def _files(
     options: FileOptions,
     misspelt: list[Misspelt],
 ) -> Iterator[_File]:
-    # Variables are filled in within the documents, so those cannot be shared.
-    cache = None if options.variables else options.cache
-    for where, content in manifest_files.contents(
+    for path, content in manifest_files.contents(
         paths, stdin, files=filter_, renderer=_renderer(options)
     ):
+        where = options.output_name or path
         values: list[object] = []
         data = content.encode(errors="replace") if isinstance(content, str) else content
-        path = os.path.abspath(where)  # noqa: PTH100 - a link keeps its own name
-        plain = PlainFile(_name(where, paths), path, hashlib.sha256(data).hexdigest(), values)
+        file = _File(where, hashlib.sha256(data).hexdigest(), values)
+        # Variables are filled in within the documents, so those cannot be shared.
+        cache = None if b"$" in data else options.cache
         try:
             # The whole file, so that a broken one leaves nothing behind.
             objects = list(parse(content, where, misspelt, values, cache))
         except ManifestError as error:
             if options.compared:
-                yield _File(plain, (), error)
+                # UTF-16 has a zero beside each of these letters.
+                has_version = b"apiVersion" in data.replace(b"\0", b"")
+                yield replace(file, error=error, has_version=has_version)
             else:
                 filter_.refuse(error)
             continue
         if any(map(_is_of_flux, objects)):
             filter_.forget(PurePath(where))
-        yield _File(plain, objects)
+        yield replace(file, objects=objects)
 
 
-def _laid_out(files: Sequence[_File], filter_: FileFilter) -> Iterator[_File]:
-    """Yield the readable files, with the roles and namespaces that other files give them."""
-    layout = Layout({it.content.path: it.content.values for it in files})
-    for file in files:
-        is_helper = file.content.path.endswith(manifest_files.HELPERS)
-        if (file.error or is_helper) and layout.is_template(file.content.path):
-            yield _File(replace(file.content, is_template=True), ())
-            continue
-        if is_helper:
-            continue
-        # A patch of another kind, such as a Deployment, can stay: no plan reads it.
-        matters = file.error or any(_kind(it.body) for it in file.objects)
-        if matters and layout.is_input(file.content.path):
-            yield _File(file.content, ())
-        elif file.error:
-            filter_.refuse(file.error, file.content.digest)
-        elif layout and (namespace := layout.namespace_of(file.content.path)):
-            yield replace(file, objects=[_in_namespace(it, namespace) for it in file.objects])
-        else:
-            named = [it for it in file.objects if _created_namespace(it.body) != _PLACEHOLDER]
-            yield replace(file, objects=named)
+def _laid_out(file: _File, layout: Layout, filter_: FileFilter, places: Places) -> _File:
+    """Return a file with the role and the namespace that other files give it."""
+    file = replace(file, is_template=layout.is_template(file.path))
+    # A patch of another kind, such as a Deployment, can stay: no plan reads it.
+    matters = file.error or any(_kind(it.body) for it in file.objects)
+    if (file.error and file.is_template) or (matters and layout.is_input(file.path)):
+        return replace(file, objects=())
+    if file.error:
+        filter_.refuse(
+            file.error, file.digest, "" if file.has_version else places.of(file.where)[1]
+        )
+        return file
+    placement = layout.placement_of(file.path) if layout and file.objects else Placement()
+    if placement.namespace:
+        objects = [_in_namespace(it, placement) for it in file.objects]
+    else:
+        objects = [it for it in file.objects if _created_namespace(it.body) != _PLACEHOLDER]
+    return replace(file, objects=objects, placement=placement)
 
 
-def _in_namespace(document: Document, namespace: str) -> Document:
+def _in_namespace(document: Document, placement: Placement) -> Document:
     body, metadata = document.body, part(document.body, "metadata")
-    is_bare_secret = body["kind"] in _SECRETS and not metadata.get("namespace")
-    if _lacks_namespace(document) or is_bare_secret:
+    kind, namespace = _kind(body), placement.namespace
+    is_namespaced = kind.namespaced if kind else body["kind"] in _NAMESPACED
+    if metadata and is_namespaced and (placement.overrides or not metadata.get("namespace")):
         return replace(document, body={**body, "metadata": {**metadata, "namespace": namespace}})
     if _created_namespace(body) == _PLACEHOLDER:
         return replace(document, body={**body, "metadata": {**metadata, "name": namespace}})
     return document
 
 
-def _name(where: str, paths: Sequence[str]) -> str:
-    """Return the path of a file below the folder that the user has named, or else its name."""
-    file = PurePath(where)
-    folder = next((it for it in map(PurePath, paths) if it in file.parents), file.parent)
-    return file.relative_to(folder).as_posix()
-
-
-def _substituted(found: Sequence[Document], options: FileOptions) -> Iterator[tuple[Ref, str]]:
+def _substituted(files: Sequence[_File], options: FileOptions) -> Iterator[tuple[Ref, str]]:
     """Fill in the variables, and yield each annotation that is no text afterwards."""
     substitution = Substitution(options.variables)
-    for document in found:
-        keys = substitution.fill(document.body, document.where)
-        if keys and _kind(document.body):
-            about = feeds.about(_placed(document, replace(options, guess=True)).body)
-            yield from ((about, key) for key in keys)
+    for file in files:
+        if not (options.variables or file.placement.variables):
+            continue
+        substitution.add(dict(file.placement.variables), file.where)
+        for document in file.objects:
+            keys = substitution.fill(document.body, document.where)
+            if keys and _kind(document.body):
+                yield from ((_name_of(document, options), key) for key in keys)
+
+
+def _name_of(document: Document, options: FileOptions) -> Ref:
+    """Return what a plan calls an object."""
+    about = ref_of(document.body)
+    if _lacks_namespace(document):
+        return replace(about, namespace=options.namespace or DEFAULT_NAMESPACE)
+    return about
+
+
+def _without_its_values(producer: Producer) -> Producer:
+    """Return a release whose chart pic has rendered itself, and so with other values."""
+    if producer.output is OutputVisibility.SHOWN:
+        return replace(producer, output=OutputVisibility.MISSING)
+    return producer
+
+
+def _entries(
+    files: Sequence[_File], filter_: FileFilter, places: Places, options: FileOptions
+) -> Iterator[FileEntry]:
+    for file in files:
+        place = places.of(file.where)[1]
+        objects = [it for it in file.objects if _group(it.body) != _OF_KUSTOMIZE]
+        for it in objects:
+            yield FileEntry(
+                _name_of(it, options), place, _without_origin(it.body), _role(it, options, place)
+            )
+        rest = [it for it in file.values if it is not None and not (objects and _is_object(it))]
+        if file.error or file.is_template:
+            yield places.file(file.where, file.digest)
+        elif rest and not options.output_name:
+            yield places.file(file.where, rest[0] if len(rest) == 1 else rest)
+    yield from (places.file(*it) for it in filter_.others)
+
+
+def _role(document: Document, options: FileOptions, place: str) -> EntryRole:
+    body = document.body
+    if _kind(body) or _created_namespace(body):
+        return EntryRole.PLANNED if _is_wanted(document, options) else EntryRole.IGNORED
+    # An object in a folder may have the labels of a release by hand.
+    is_marked = not place and any(producers.marks_of(body))
+    return (
+        EntryRole.OUTPUT if options.output_name or options.render or is_marked else EntryRole.INPUT
+    )
 
 
 def _unused(
@@ -278,14 +374,15 @@ def _unused(
 
 
 def _annotated(bodies: Iterable[_Raw]) -> dict[Ref, _Raw]:
-    return {feeds.about(it): it for it in bodies if _kind(it) and unused.our_keys(it)}
+    known = filter(_kind, bodies)
+    return {ref_of(it): it for it in known if it["kind"] in _OPEN_ALONE or unused.our_keys(it)}
 
 
 def _secrets(bodies: Iterable[_Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:
     """Yield the name of each Secret, and whether it has pic's label. No value is looked at."""
     for body in bodies:
         if body["kind"] in _SECRETS:
-            about = feeds.about(body)
+            about = ref_of(body)
             name = word(body, "spec", "target", "name") or about.name
             is_labelled = as_text(part(body, "metadata", "labels").get(LABEL)) == "true"
             is_plain = body["kind"] == "Secret"
@@ -311,7 +408,7 @@ def _has_source(kind: Kind, options: FileOptions) -> bool:
 
 def _is_of_flux(document: Document) -> bool:
     # Flux has a kind of the same name, and many repositories keep it in a file of the same name.
-    return _group(document.body) == "kustomize.toolkit.fluxcd.io"
+    return _group(document.body) == OF_FLUX
 
 
 def _renderer(options: FileOptions) -> Renderer | None:
@@ -474,9 +571,19 @@ def _distinct(
         first = by_identity.setdefault(identity, document) if identity else document
         if first is document:
             yield document
-        elif _as_json(first.body) != _as_json(document.body):
-            digest = feeds.digest({"both": [first.body, document.body]}) if options.compared else ""
+        elif _as_json(_without_origin(first.body)) != _as_json(_without_origin(document.body)):
+            both = _as_json({"both": [first.body, document.body]}).encode()
+            digest = hashlib.sha256(both).hexdigest() if options.compared else ""
             files.refuse(ManifestError(document.where, _twice(identity, document, first)), digest)
+
+
+def _without_origin(body: _Raw) -> _Raw:
+    """Return an object without the labels that name its Flux Kustomization or its version."""
+    metadata = part(body, "metadata")
+    labels = {key: it for key, it in part(metadata, "labels").items() if key not in _OF_ORIGIN}
+    if labels == part(metadata, "labels"):
+        return body
+    return {**body, "metadata": {**metadata, "labels": labels}}
 
 
 def _as_json(body: _Raw) -> str:

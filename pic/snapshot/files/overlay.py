@@ -8,7 +8,7 @@ from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, INGRESS_CLASS, RESO
 from pic.snapshot import parse
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import default_class
-from pic.snapshot.loose import group_of, word
+from pic.snapshot.loose import group_of, ref_of, word
 
 # The API server sets these fields of the metadata, so a file cannot change them. Otherwise a branch
 # could give its Ingress any age, and the oldest Ingress wins a contested host.
@@ -133,12 +133,13 @@ def _merged(new: Raw, live: Raw | None) -> Raw:
 
 
 def key_of(kind: str, body: Raw) -> tuple[str, str]:
-    """Return namespace and name of an object, or a value that no other object has."""
+    """Return namespace and name of an object, as they are written if they are not legal."""
     try:
         namespace, name = parse.identity(body, namespaced=BY_NAME[kind].namespaced)
     except MalformedError:
-        # An object without a legal name equals no other object.
-        return "", str(id(body))
+        written = ref_of(body)
+        # An object without a name equals no other object.
+        return "", str(written) if written.name else str(id(body))
     if group_of(body) in BY_NAME[kind].groups[1:]:
         return namespace, f"{name} in {group_of(body)}"
     return namespace, name

@@ -1,11 +1,10 @@
 """Lists the kinds whose controllers create or change Ingresses inside the cluster. No I/O.
 
-A row of `_ROWS` says how to recognise the output of a kind among files, and what feeds it. A kind
-without a row counts too if its spec describes an Ingress, as that of many operators does.
+A row of `_ROWS` says how to recognise the output of a kind among files. A kind without a row
+counts too if its spec describes an Ingress, as that of many operators does.
 """
 
 import hashlib
-import posixpath
 import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple
@@ -13,12 +12,13 @@ from typing import NamedTuple
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.names import HTTP_ROUTE, INGRESS
-from pic.snapshot.files import embedded, mutations
-from pic.snapshot.loose import group_of, maps_at, maps_in, part, word
+from pic.snapshot.files import embedded
+from pic.snapshot.loose import group_of, maps_at, maps_in, part, texts_in, word
 
 HELM, ARGO = "helm", "argo"
 _LONGEST_RELEASE = 53
-_TEMPLATE = re.compile(r"\{\{[^{}]*\}\}")
+_ROUTING = re.compile(r"(?i)\b(ingress|httproute|gateway|service)(e?s)?$")
+_RELEASES = frozenset({"HelmRelease", "HelmChart", "Application", "OCIRepository"})
 _CLASS_KEYS = frozenset({"ingressClassName", "ingress_class_name"})
 # They speak of Ingresses, but make none that pic exposes.
 _HARMLESS = (
@@ -58,13 +58,11 @@ class ProducerKind:
 
     Attributes:
         marks: Returns sets of marks. The files have the output if they have all marks of one set.
-        files: Returns patterns for the ends of the paths of its values files.
         folders: Returns the folders that it applies as they are, if it does nothing else.
         applies: Says whether an object of the kind can affect a host at all.
     """
 
     marks: Callable[[Raw], tuple[tuple[Mark, ...], ...]] = _nothing
-    files: Callable[[Raw], tuple[str, ...]] = _nothing
     folders: Callable[[Raw], tuple[str, ...]] = _nothing
     applies: Callable[[Raw], bool] = _always
 
@@ -91,7 +89,10 @@ def _flux_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
 
 def _flux_folder(body: Raw) -> tuple[str, ...]:
     changing = ("patches", "components", "targetNamespace", "namePrefix", "commonMetadata")
-    return () if any(map(part(body, "spec").get, changing)) else (word(body, "spec", "path"),)
+    spec = part(body, "spec")
+    if any(map(spec.get, changing)) or part(spec, "postBuild").get("substituteFrom"):
+        return ()
+    return (word(spec, "path"),)
 
 
 def _k3s_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
@@ -118,28 +119,13 @@ def _argo_releases(body: Raw) -> tuple[tuple[Mark, ...], ...]:
     return (Mark(ARGO, "", name),), marks if len(set(marks)) == len(marks) else ()
 
 
-def _argo_files(body: Raw) -> tuple[str, ...]:
-    generated = (word(it, "path") for of in maps_in(body) for it in maps_at(of, "files"))
-    paths = [*generated, *(it for source in _argo_sources(body) for it in _values_files(source))]
-    return tuple(posixpath.normpath(_TEMPLATE.sub("*", it)).lstrip("/") for it in paths if it)
-
-
-def _values_files(source: Raw) -> Iterator[str]:
-    listed, folder = part(source, "helm").get("valueFiles"), word(source, "path")
-    for path in map(text, listed if isinstance(listed, list) else ()):
-        if path.startswith("$"):
-            yield path.partition("/")[2]
-        elif folder:
-            yield posixpath.join(folder, path)
-
-
 def _argo_folders(body: Raw) -> tuple[str, ...]:
     sources = _argo_contents(body)
     is_plain = all(it.keys().isdisjoint(("chart", "helm", "kustomize", "plugin")) for it in sources)
     return tuple(word(it, "path") for it in sources) if is_plain else ()
 
 
-def describes_ingress(value: object) -> bool:
+def _describes_ingress(value: object) -> bool:
     """Say whether some values have annotations of pic, settings for an Ingress, or a whole one."""
     if embedded.has_annotation(value):
         return True
@@ -154,16 +140,24 @@ def describes_ingress(value: object) -> bool:
 def _asks_for_ingress(body: Raw) -> bool:
     # Some kinds have no spec, such as a Template of OpenShift.
     content = {key: it for key, it in body.items() if key not in ("kind", "metadata", "status")}
-    return describes_ingress(content) or embedded.has_ingress(content)
+    return _describes_ingress(content) or embedded.has_ingress(content)
 
 
-def _wraps_routing(body: Raw) -> bool:
-    return mutations.names_routing(part(body, "spec")) or _asks_for_ingress(body)
+def _names_routing(body: Raw) -> bool:
+    """Say whether a webhook or a wrapper names a kind that pic takes hosts from."""
+    named = [it.get(key) for it in maps_in(body) for key in ("kind", "resources")]
+    is_named = any(_ROUTING.search(it) or it.startswith("*") for it in texts_in(named))
+    return is_named or _asks_for_ingress(body)
+
+
+def _mutates(body: Raw) -> bool:
+    """Judge a policy of Kyverno. A rule that names no kinds applies to every kind."""
+    rules = (it for it in maps_at(body, "spec", "rules") if "mutate" in it or "generate" in it)
+    return any(_names_routing(it) or "kinds" not in texts_in(it) for it in rules)
 
 
 _OPAQUE = ProducerKind()
-_POLICY = ProducerKind(applies=mutations.of_admission_policy)
-_WRAPPER = ProducerKind(applies=_wraps_routing)
+_WRAPPER = ProducerKind(applies=_names_routing)
 _OF_OPERATOR = ProducerKind(applies=_asks_for_ingress)
 # By API group, and by kinds with spaces between them.
 _ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
@@ -174,8 +168,8 @@ _ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
     },
     "fluxcd.controlplane.io": {"ResourceSet FluxInstance": _OPAQUE},
     "argoproj.io": {
-        "Application": ProducerKind(_argo_releases, _argo_files, _argo_folders),
-        "ApplicationSet": ProducerKind(files=_argo_files),
+        "Application": ProducerKind(_argo_releases, _argo_folders),
+        "ApplicationSet": _OPAQUE,
     },
     "helm.cattle.io": {"HelmChart": ProducerKind(_k3s_release), "HelmChartConfig": _OPAQUE},
     "helm.k0sproject.io": {"Chart": _OPAQUE},
@@ -192,17 +186,15 @@ _ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
     "apiextensions.crossplane.io": {"Composition": _OPAQUE},
     "kro.run": {"ResourceGraphDefinition": _OPAQUE},
     "serving.knative.dev": {"Service Route DomainMapping": _OPAQUE},
-    "kyverno.io": {"ClusterPolicy Policy": ProducerKind(applies=mutations.of_kyverno)},
+    "kyverno.io": {"ClusterPolicy Policy": ProducerKind(applies=_mutates)},
     "policies.kyverno.io": {
-        "MutatingPolicy NamespacedMutatingPolicy": _POLICY,
+        "MutatingPolicy NamespacedMutatingPolicy": _OPAQUE,
         "GeneratingPolicy NamespacedGeneratingPolicy": _OPAQUE,
     },
-    "mutations.gatekeeper.sh": {
-        "Assign AssignMetadata ModifySet": ProducerKind(applies=mutations.of_gatekeeper)
-    },
+    "mutations.gatekeeper.sh": {"Assign AssignMetadata ModifySet": _OPAQUE},
     "admissionregistration.k8s.io": {
-        "MutatingAdmissionPolicy": _POLICY,
-        "MutatingWebhookConfiguration": ProducerKind(applies=mutations.of_webhooks),
+        "MutatingAdmissionPolicy MutatingAdmissionPolicyBinding": _OPAQUE,
+        "MutatingWebhookConfiguration": _WRAPPER,
     },
 }
 _BY_KIND = {
@@ -214,10 +206,21 @@ _BY_KIND = {
 
 
 def row_of(body: Raw) -> ProducerKind | None:
-    """Return the row of an object; None for a kind that never produces an Ingress."""
+    """Return the row of an object; None if it produces no Ingress."""
     group, kind = group_of(body), text(body.get("kind"))
     is_harmless = f".{group}".endswith(_HARMLESS) or kind.endswith(_HARMLESS_KINDS)
-    return _BY_KIND.get((group, kind), _OF_OPERATOR if "." in group and not is_harmless else None)
+    row = _BY_KIND.get((group, kind), _OF_OPERATOR if "." in group and not is_harmless else None)
+    return row if row and row.applies(body) else None
+
+
+def is_release(body: Raw) -> bool:
+    """Say whether an object may install a chart, or is the source of one."""
+    return body.get("kind") in _RELEASES
+
+
+def has_chart(body: Raw) -> bool:
+    """Say whether the version in such an object is that of a chart, and not a branch of git."""
+    return body["kind"] != "Application" or any("chart" in it for it in _argo_sources(body))
 
 
 def marks_of(body: Raw) -> Iterator[Mark]:

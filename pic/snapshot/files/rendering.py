@@ -8,17 +8,20 @@ For `kustomize-helm`, Helm 4 works with kustomize 5.8, but not with 5.5.
 """
 
 import os
+import re
 import shutil
 import subprocess
 import threading
 from collections.abc import Callable, Sequence
 from enum import StrEnum
-from typing import IO, cast
+from pathlib import Path
+from typing import IO, NamedTuple, cast
 
 from pic.core import process_group
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
 from pic.core.text import blanked
+from pic.settings.kinds import KINDS
 from pic.snapshot.files.bounded_reading import MIB
 
 SECONDS = 300.0
@@ -26,6 +29,16 @@ SECONDS = 300.0
 LONGEST_MESSAGE = 2000
 _LAST_WORDS_SECONDS = 1.0
 _ENABLE_HELM = "--enable-helm"
+
+# A chart may make an object only if the cluster has its kind. Helm alone knows no kinds.
+API_VERSIONS = ",".join(
+    dict.fromkeys(
+        f"{kind.group}/{kind.version}{ending}"
+        for kind in KINDS
+        if kind.group
+        for ending in ("", f"/{kind.name}")
+    )
+)
 
 
 class Tool(StrEnum):
@@ -77,10 +90,17 @@ class Rendering:
         """
         command = [*self._command(path), *filter(None, [self.release])]
         where = f"{' '.join(command)} {path}"
-        # kustomize takes the namespace from its files.
-        placed = self.namespace and self.tool is Tool.HELM
-        words = [*command, path, *(("--namespace", self.namespace) if placed else ())]
-        return where, _output(words, where, limit, self.seconds)
+        words = [*command, path]
+        if self.tool is Tool.HELM:
+            # kustomize takes the namespace from its files.
+            words += ("--namespace", self.namespace) if self.namespace else ()
+            words += ("--api-versions", API_VERSIONS)
+        result = run(words, where, limit, self.seconds)
+        if result.code:
+            lacks_helm = _ENABLE_HELM in result.said and _ENABLE_HELM not in words
+            hint = f"; pass --render {Tool.KUSTOMIZE_HELM}" if lacks_helm else ""
+            raise ManifestError(where, f"{result.failure}{hint}")
+        return where, result.output
 
     def _command(self, path: str) -> Sequence[str]:
         for command in _COMMANDS[self.tool]:
@@ -94,8 +114,28 @@ class Rendering:
         )
 
 
-def _output(argv: Sequence[str], where: str, limit: int, seconds: float) -> bytes:
-    process, late = _started(argv, where), threading.Event()
+class ToolResult(NamedTuple):
+    """The standard output of a tool, its exit code, and the end of its standard error."""
+
+    output: bytes
+    code: int
+    said: str
+
+    @property
+    def failure(self) -> str:
+        """What a message says about a tool that has failed."""
+        return f"it failed with exit code {self.code}: {self.said}"
+
+
+def run(
+    argv: Sequence[str], where: str, limit: int, seconds: float, folder: Path | None = None
+) -> ToolResult:
+    """Run a tool in a folder, or else in the working directory.
+
+    Raises:
+        ManifestError: It cannot be started, or takes or writes too much.
+    """
+    process, late = _started(argv, where, folder), threading.Event()
 
     def stop() -> None:
         late.set()
@@ -116,18 +156,18 @@ def _output(argv: Sequence[str], where: str, limit: int, seconds: float) -> byte
         raise ManifestError(where, f"its output is larger than {limit // MIB} MiB")
     if late.is_set():
         raise ManifestError(where, f"it did not finish within {seconds:.0f} s")
-    if code:
-        said = errors.text()
-        lacks_helm = _ENABLE_HELM in said and _ENABLE_HELM not in argv
-        hint = f"; pass --render {Tool.KUSTOMIZE_HELM}" if lacks_helm else ""
-        raise ManifestError(where, f"it failed with exit code {code}: {said}{hint}")
-    return output
+    said = errors.text() if code or not output.strip() else ""
+    if "Secret" in said:
+        # kustomize quotes a whole patch that it cannot apply.
+        said = re.sub(r"\b(stringData|data)\W.*", r"\1 …", said)
+    return ToolResult(output, code or 0, said)
 
 
-def _started(argv: Sequence[str], where: str) -> "subprocess.Popen[bytes]":
+def _started(argv: Sequence[str], where: str, folder: Path | None) -> "subprocess.Popen[bytes]":
     try:
-        return subprocess.Popen(  # noqa: S603 - the user names the tool, and no shell reads the path
+        return subprocess.Popen(  # noqa: S603 - the user names the tool
             argv,
+            cwd=folder,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,

@@ -5,20 +5,25 @@ file may come from a stranger's pull request, so it is read within the bounds of
 """
 
 import io
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
-from pic.core.errors import SettingsError
+from pic.core.errors import ManifestError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.settings import chart_values, stack_file
 from pic.settings.other_sources import PROJECT
-from pic.snapshot.files import encodings, manifest_files, producers, yaml_reader
+from pic.snapshot.files import encodings, manifest_files, manifests, producers, yaml_reader
+from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import TextError
 from pic.snapshot.loose import maps_at, part, word
 
 _STACK_KEYS = frozenset({"config", "encryptionsalt", "secretsprovider", "environment"})
+_NAMES_PIC = re.compile(rf"\b{PROJECT}\b".encode())
 # Other charts have values such as `image` and `settings` too.
 _TELLING = frozenset({"pangolin", "pangolinApi", "stackFile"})
 
@@ -59,6 +64,37 @@ def read(
     documents = _documents(text, where)
     if any(it.keys() & _STACK_KEYS and PROJECT not in it for it in documents):
         return stack_file.settings_in(text, where)
+    return of_chart(documents, variables, where)
+
+
+def releases_of_pic(paths: Sequence[str], options: FileOptions) -> list[Raw]:
+    """Return the objects in some manifests that install pic's chart."""
+    if options.render or manifest_files.STDIN in paths:
+        return []
+    found: list[Raw] = []
+    files = replace(options, listed=False).filter()
+    for where, content in manifest_files.contents(paths, io.BytesIO(), files=files):
+        if not (isinstance(content, bytes) and _NAMES_PIC.search(content)):
+            continue
+        # The review itself reports a broken file.
+        with suppress(ManifestError):
+            for body in (it.body for it in manifests.parse(content, where)):
+                if body not in found and installs_pic(body):
+                    found.append(body)
+    return found
+
+
+def installs_pic(body: Raw) -> bool:
+    """Say whether an object is a release of pic's chart."""
+    with suppress(SettingsError, MalformedError):
+        return any(map(_is_of_pic, _releases(body)))
+    return False
+
+
+def of_chart(
+    documents: list[Raw], variables: Mapping[str, str] | None, where: str
+) -> dict[str, object]:
+    """Return the unparsed settings in the chart's values. The arguments are as for `read`."""
     if variables is not None:
         substitution = Substitution(variables)
         for document in documents:
@@ -91,6 +127,8 @@ def _of_chart(documents: list[Raw]) -> dict[str, object]:
         for release in _releases(document)
         for values in _our_values(release)
     ]
+    # Another chart may have a key such as `pangolin` too.
+    found = [it for it in found if _is_of_pic(it[1])] or found
     if not found:
         raise SettingsError(["this is no stack file, and it has no values of pic's chart"])
     if len(found) > 1:
@@ -165,6 +203,10 @@ def _our_values(release: _Release) -> list[Raw]:
     ]
     if dependencies:
         return dependencies
-    if values.keys() & _TELLING or release.chart.rpartition("/")[2] == PROJECT:
+    if values.keys() & _TELLING or _is_of_pic(release):
         return [values]
     return []
+
+
+def _is_of_pic(release: _Release) -> bool:
+    return release.chart.rpartition("/")[2] == PROJECT

@@ -7,8 +7,9 @@ only where git confirms that the branch adds it.
 import os
 import shutil
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import field
 from pathlib import Path
 
 from pic.core.errors import SettingsError
@@ -27,6 +28,7 @@ class Sides:
     Attributes:
         base_root: The folder of the base that corresponds to `branch_root`.
         commit: The abbreviated commit of the base; empty if the user has named its files.
+        unread: As in `FileOptions`, for both sides.
     """
 
     base: Sequence[str]
@@ -34,6 +36,7 @@ class Sides:
     base_root: Path
     branch_root: Path
     commit: str = ""
+    unread: Mapping[str, str] = field(default_factory=dict)
 
     def on_base(self, path: Path) -> Path | None:
         """Return where the base would have a file of the branch; None for a file of neither."""
@@ -58,7 +61,10 @@ def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
     base_root, branch_root = _roots(base[0], manifests[0])
     repository = git.repository_of(_real(manifests[0]))
     if repository is None or _names_paths(base, manifests, repository):
-        yield Sides(*_existing(base, manifests), base_root, branch_root)
+        # Only in a whole checkout, since git often ignores the folder of a renderer's output.
+        checkouts = (_real(it) for it in (*base, *manifests) if Path(it, ".git").exists())
+        ignored = [it for root in checkouts for it in _ignored(Repository(root))]
+        yield Sides(*_existing(base, manifests), base_root, branch_root, "", dict(ignored))
         return
     commit = repository.fork_point(base[0])
     for path in manifests:
@@ -73,7 +79,26 @@ def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
             exported,
             repository.root,
             commit[:_SHORT_COMMIT],
+            dict([*_ignored(repository), *_stored_elsewhere(repository, commit, exported)]),
         )
+
+
+def _ignored(repository: Repository) -> list[tuple[str, str]]:
+    """Return the entries of `Sides.unread` for what git ignores."""
+    is_usable = shutil.which("git") and repository.commit("HEAD")
+    return [(str(it), "") for it in repository.ignored()] if is_usable else []
+
+
+def _stored_elsewhere(
+    repository: Repository, commit: str, exported: Path
+) -> Iterator[tuple[str, str]]:
+    """Yield the entries of `Sides.unread` for the submodules and the files of Git LFS."""
+    paths = repository.stored_elsewhere(commit)
+    changed = repository.changed_since(commit) if paths else set()
+    for path in paths:
+        name = path.relative_to(repository.root)
+        yield str(exported / name), f"{name} of the base"
+        yield str(path), f"{name} of the {'branch' if path in changed else 'base'}"
 
 
 def _bare_folders(
@@ -123,7 +148,7 @@ def _check_whole(named: str, repository: Repository, commit: str) -> None:
     if named == STDIN or not path.is_relative_to(repository.root):
         raise SettingsError([f"--manifests {named} is not in the repository. {instead}"])
     for submodule in repository.submodules(commit):
-        if submodule.is_relative_to(path) or path.is_relative_to(submodule):
+        if path.is_relative_to(submodule):
             problem = f"the commit of --base lacks the files of the submodule {submodule.name}"
             raise SettingsError([f"{problem}. {instead}, or name only other --manifests"])
     if repository.not_checked_out(path):

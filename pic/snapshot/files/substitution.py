@@ -35,9 +35,15 @@ class Substitution:
     """Fills in the objects of one flag, within one limit for all of them."""
 
     def __init__(self, values: Mapping[str, str]) -> None:
-        self._values = values
+        self._given = self._values = values
         self._filled = 0
         self._where = ""
+
+    def add(self, inline: Mapping[str, str], where: str) -> None:
+        """Use the variables of a Flux Kustomization for the next objects. The given ones win."""
+        self._values, self._where = self._given, where
+        own = {name: _VARIABLE.sub(self._replace, value) for name, value in inline.items()}
+        self._values = {**own, **self._given}
 
     def fill(self, body: Mapping[str, object], where: str) -> list[str]:
         """Fill in the texts of an object, in place; return the annotations that lose their quotes.

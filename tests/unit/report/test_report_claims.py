@@ -58,7 +58,7 @@ def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_cou
 
 @pytest.mark.parametrize("reason", [Reason.NOT_RENDERED, Reason.FILE_SKIPPED])
 def test_no_changes_is_said_only_of_what_was_read(reason):
-    notice = Notice(reason, Ref("HelmRelease", "apps", "wiki"), "it is not rendered")
+    notice = Notice(reason, Ref("HelmRelease", "apps", "wiki"), "it is not rendered", urgent=True)
     report = review.build(STACK, Plan(notices=(notice,)), Changes("s", "c"))
 
     for shown in (report, review.hide_notices(report, [notice])):

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from pic.model.ingress import Gateway, Listener, Service, ServicePort
+from pic.model.names import ASSUMED_SERVICE
 from pic.model.plan import Snapshot
 
 _APP_NAME_LABEL, _APP_INSTANCE_LABEL = "app.kubernetes.io/name", "app.kubernetes.io/instance"
@@ -24,6 +25,7 @@ class GatewayServices:
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._services = snapshot.services or ()
+        self._assumes_services = bool(snapshot.files and snapshot.files.compared)
         self._controller_by_class = snapshot.gateway_classes
         self._services_by_gateway: dict[tuple[str, str], Sequence[Service]] = {}
         self._listener_ports_by_class: dict[str, set[int | None]] = defaultdict(set)
@@ -35,8 +37,20 @@ class GatewayServices:
     def of(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell."""
         if gateway.source.key not in self._services_by_gateway:
-            self._services_by_gateway[gateway.source.key] = self._find(gateway)
+            found = self._find(gateway) or self._assumed(gateway)
+            self._services_by_gateway[gateway.source.key] = found
         return self._services_by_gateway[gateway.source.key]
+
+    def _assumed(self, gateway: Gateway) -> Sequence[Service]:
+        """Return the Service that a controller will create, for a review of files alone."""
+        if not self._assumes_services:
+            return ()
+        namespace, name = _namespaced_name(gateway)
+        # Traefik serves all its Gateways together. Other programs run a proxy for each.
+        if self._is_traefik(gateway):
+            namespace = name = _TRAEFIK
+        ports = (ServicePort(it.name, it.port) for it in gateway.listeners if it.port)
+        return [Service(namespace, f"{name}{ASSUMED_SERVICE}", tuple(ports))]
 
     def listener_at(
         self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()

@@ -107,13 +107,13 @@ def test_a_review_of_deletions_skips_nothing(capsys: Capture, flag: str) -> None
 def test_what_a_review_could_not_show_is_there_although_the_base_is_the_same(
     capsys: Capture,
 ) -> None:
-    write("deploy/kustomization.yaml", "resources: [web.yaml]\n")
+    write("deploy/kustomization.yaml", "resources: [web.yaml]\nnamePrefix: a\n")
     write("deploy/web.yaml", ingress("web"))
     write("deploy/x.yaml", ingress("x"))
 
     _, out, _ = diff(capsys, "--base", "deploy", "--exclude", "x.yaml")
 
-    assert says(lines_with(out, "NotRendered"), "  ! ", "Kustomization", "deploy")
+    assert says(lines_with(out, "NotRendered"), "  * ", "kustomization.yaml")
     assert says(lines_with(out, "FilesExcluded"), "  * ", "--exclude")
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import TargetError
-from pic.model.files import ProducerChange, Unrendered
+from pic.model.files import Change, Unrendered
 from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, SourceAccount, Verdict
 from pic.model.plan import OutsideChange, OutsideExposure, Plan, ReadFailure, Record
 from pic.planning.changes import Changes, Move, RecordChanges, Update
@@ -46,8 +46,8 @@ CASES = {
     "an unread target": (reviewed(unread=UNREAD), "pihole"),
     "an unread target and a host": (reviewed(unread=UNREAD, created=(CLOSED,)), "pihole"),
     "unrendered": (
-        replace(reviewed(), unrendered=(Unrendered(WEB, ProducerChange.CHANGED),)),
-        "rendered",
+        replace(reviewed(), unrendered=(Unrendered(WEB, Change.CHANGED),)),
+        "reviewed",
     ),
     "settings": (replace(reviewed(), changes_settings=True), "unknown"),
     "refused": (replace(reviewed(), refusals=(Refusal("No."),)), "Refused"),

@@ -75,7 +75,6 @@ def test_a_template_of_a_chart(repo, name):
     repo.write("deploy/shop/Chart.yaml", "name: shop")
     repo.write(f"deploy/shop/templates/{name}", "{{- if .Values.a }}\na: b\n{{- end }}")
     repo.commit()
-    repo.write("deploy/mail.tpl", "{{ of no chart")
     assert repo.diff("--expect-no-changes").code == 0
     repo.write(f"deploy/shop/templates/{name}", "{{- if .Values.b }}\na: b\n{{- end }}")
 

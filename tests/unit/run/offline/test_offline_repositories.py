@@ -35,7 +35,9 @@ def test_an_object_gets_the_namespace_that_its_tool_gives_it(repo, files, namesp
     assert [it["namespace"] for it in repo.report()["created"]] == [namespace]
 
 
-@pytest.mark.parametrize("content", ["a: [", ingress("blog", port=81)], ids=["broken", "twice"])
+@pytest.mark.parametrize(
+    "content", ["apiVersion: [", ingress("blog", port=81)], ids=["broken", "twice"]
+)
 def test_what_cannot_be_read_stops_only_a_branch_that_changes_it(repo, content):
     repo.write("deploy/odd.yaml", content)
     assert "odd.yaml" in repo.error()

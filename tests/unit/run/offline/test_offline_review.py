@@ -44,7 +44,7 @@ def test_an_old_problem_shows_when_the_branch_touches_its_object(repo):
     repo.commit()
     repo.write("deploy/rival.yaml", ingress("rival", "blog.example.com", "other", port=81))
 
-    assert reasons(repo.report()) == ["HostConflict"]
+    assert sorted(reasons(repo.report())) == ["HostConflict", "NotRendered"]
 
 
 def test_a_held_change_is_a_change(repo):
@@ -94,7 +94,7 @@ def test_a_named_port_without_its_service_hides_no_lost_login(repo):
 def test_a_variable_without_a_value_hides_no_lost_login(repo):
     repo.write("deploy/admin.yaml", ingress("admin", "admin.${DOMAIN}", sso="true"))
     repo.commit()
-    assert "No changes in what was read" in repo.diff().out
+    assert "variable ${DOMAIN}" in repo.diff().out
     repo.write("deploy/admin.yaml", ingress("admin", "admin.${DOMAIN}"))
 
     assert "variable not filled in" in repo.error()

@@ -1,6 +1,7 @@
 """A base that is missing is an error. A folder that a branch adds or deletes is a change."""
 
 import re
+import shutil
 
 import pytest
 
@@ -129,9 +130,14 @@ def test_a_branch_cannot_bring_its_own_base(repo):
 
 def test_a_submodule_is_not_taken_for_an_empty_folder(repo):
     repo.git("clone", ".", "deploy/vendor")
+    repo.git("add", "deploy")
+    assert [it["name"] for it in repo.report()["unrendered"]] == ["vendor"]
     repo.commit()
 
-    assert "submodule vendor" in repo.error()
+    notices = repo.report("--expect-no-changes")["notices"]
+    assert [(it["reason"], it["level"]) for it in notices] == [("FileSkipped", "Normal")]
+    shutil.rmtree(repo.root / "deploy/vendor/.git")
+    assert "submodule vendor" in repo.error(manifests="deploy/vendor")
 
 
 def test_a_sparse_checkout_is_not_taken_for_a_deletion(repo):

@@ -53,8 +53,11 @@ def test_without_kustomize_kubectl_does_the_same(programs: Path) -> None:
     assert only("kubectl")("/app", MIB) == ("kubectl kustomize /app", b"kustomize|/app|")
 
 
+WITHOUT_VERSIONS = 'for it; do [ "$it" = --api-versions ] && break; printf "%s|" "$it"; done'
+
+
 def test_helm_gets_the_namespace(programs: Path) -> None:
-    program(programs, "helm", 'printf "%s|" "$@"')
+    program(programs, "helm", WITHOUT_VERSIONS)
 
     assert Rendering(Tool.HELM)("/app", MIB)[1] == b"template|/app|"
     assert Rendering(Tool.HELM, "shop")("/app", MIB) == (
@@ -64,7 +67,7 @@ def test_helm_gets_the_namespace(programs: Path) -> None:
 
 
 def test_helm_gets_the_name_of_the_release(programs: Path) -> None:
-    program(programs, "helm", 'printf "%s|" "$@"')
+    program(programs, "helm", WITHOUT_VERSIONS)
 
     assert Rendering(Tool.HELM, release="shop")("/app", MIB)[1] == b"template|shop|/app|"
 

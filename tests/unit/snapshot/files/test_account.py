@@ -46,7 +46,7 @@ def output(name: str = "apps/web", instance: str = "shop") -> Object:
 
 def changes(report: Object) -> list[tuple[object, ...]]:
     found = report.get("unrendered", [])
-    return [(it["change"], it["kind"], it["name"], *it["inputs"]) for it in found]
+    return [(it["change"], it["kind"], it["name"]) for it in found]
 
 
 MUTATION = {"match": {"any": [{"resources": {"kinds": ["Ingress"]}}]}, "mutate": {}}
@@ -94,10 +94,11 @@ def test_no_form_says_that_nothing_changes(capsys: Capture, form: str) -> None:
 
 
 def test_unchanged_producers_cost_one_notice(capsys: Capture) -> None:
-    code, report = review(capsys, {"a.yaml": PRODUCERS}, {"moved/b.yaml": PRODUCERS})
+    code, report = review(capsys, {"a.yaml": PRODUCERS}, {"a.yaml": PRODUCERS})
 
-    ((_, _, message),) = told(report, "NotRendered")
-    assert (code, changes(report), "Application argocd/shop" in message) == (0, [], True)
+    ((level, _, message),) = told(report, "NotRendered")
+    assert (code, changes(report), level) == (0, [], "Normal")
+    assert "Application argocd/shop" in message
 
 
 VALIDATION = {"match": {"resources": {"kinds": ["Ingress"]}}, "validate": {}}
@@ -116,10 +117,9 @@ SOLVER = {"solvers": [{"http01": {"ingress": {"ingressClassName": "nginx"}}}]}
         {"extends": ["config:base"]},
     ],
 )
-def test_what_makes_no_ingress_is_no_change(capsys: Capture, other: Object) -> None:
-    code, report = review(capsys, {}, {"a.yaml": [other]})
-
-    assert (code, report["notices"]) == (0, [])
+def test_what_makes_no_ingress_counts_only_if_it_changes(capsys: Capture, other: Object) -> None:
+    assert told(plan(capsys, [other]), "NotRendered") == []
+    assert review(capsys, {}, {"all.yaml": [other]})[0] == 7
 
 
 def test_an_object_that_stops_describing_an_ingress_is_changed(capsys: Capture) -> None:
@@ -133,24 +133,6 @@ def test_an_object_that_stops_describing_an_ingress_is_changed(capsys: Capture) 
 MULTI = application(
     sources=[{"chart": "shop", "helm": {"valueFiles": ["$git/env/shop.yaml"]}}, {"ref": "git"}]
 )
-LOCAL = application(source={"path": "charts/shop", "helm": {"valueFiles": ["../../env/shop.yaml"]}})
-TEMPLATE = {"spec": {"source": {"helm": {"valueFiles": ["$git/env/{{ .name }}.yaml"]}}}}
-SETS = [
-    thing("argoproj.io/v1alpha1", "ApplicationSet", "argocd/shop", spec)
-    for spec in ({"template": TEMPLATE}, {"generators": [{"git": {"files": [{"path": "env/*"}]}}]})
-]
-
-
-@pytest.mark.parametrize("producer", [MULTI, LOCAL, *SETS])
-def test_a_values_file_changes_what_names_it(capsys: Capture, producer: Object) -> None:
-    base, branch = ({"a.yaml": [producer], "env/shop.yaml": it} for it in ("login: true", ""))
-
-    code, report = review(capsys, base, branch)
-
-    assert (code, changes(report)) == (
-        7,
-        [("changed", producer["kind"], "shop", "file env/shop.yaml")],
-    )
 
 
 @pytest.mark.parametrize(
@@ -164,21 +146,14 @@ def test_a_values_file_changes_what_names_it(capsys: Capture, producer: Object) 
         ),
     ],
 )
-def test_an_input_changes_what_names_it(capsys: Capture, spec: Object, feed: Object) -> None:
-    producers = [release(**spec), release("apps/wiki")]
-    base, branch = ({"a.yaml": [*producers, {**feed, "spec": {"tag": it}}]} for it in "12")
+def test_the_input_of_a_release_is_not_reviewed(
+    capsys: Capture, spec: Object, feed: Object
+) -> None:
+    base, branch = ({"a.yaml": [release(**spec), {**feed, "spec": {"tag": it}}]} for it in "12")
 
     code, report = review(capsys, base, branch)
 
-    ((change, _, name, through),) = changes(report)
-    assert (code, change, name, str(through).split()[0]) == (7, "changed", "shop", feed["kind"])
-
-
-def test_an_input_of_another_namespace_feeds_nothing(capsys: Capture) -> None:
-    fed = release(valuesFrom=[{"kind": "ConfigMap", "name": "v"}])
-    namesake = thing("v1", "ConfigMap", "prod/v")
-
-    assert review(capsys, {"a.yaml": [fed]}, {"a.yaml": [fed, namesake]})[0] == 0
+    assert (code, changes(report)) == (7, [("changed", feed["kind"], "v")])
 
 
 VALUES = {**thing("v1", "ConfigMap", "apps/v"), "data": {"values.yaml": "a: 1"}}
@@ -206,13 +181,17 @@ def test_an_input_counts_without_its_producer(capsys: Capture, files: Files, nam
 
 def workload(replicas: int = 1, kind: str = "Deployment") -> Object:
     labels = output()["metadata"]["labels"]
-    return thing("apps/v1", kind, "apps/web", {"replicas": replicas}, labels=labels)
+    return thing(
+        "apps/v1" if kind == "Deployment" else "v1",
+        kind,
+        "apps/web",
+        {"replicas": replicas},
+        labels=labels,
+    )
 
 
 def test_a_change_with_its_output_on_both_branches_is_shown(capsys: Capture) -> None:
-    base, branch = (
-        {"a.yaml": [MULTI, workload(it)], "env/shop.yaml": f"replicas: {it}"} for it in (1, 2)
-    )
+    base, branch = ({"a.yaml": [release(size=it), workload(it)]} for it in (1, 2))
 
     code, report = review(capsys, base, branch)
 

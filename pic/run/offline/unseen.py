@@ -1,0 +1,141 @@
+"""Finds the changes of objects that pic plans, whose hosts an offline review cannot see. No I/O."""
+
+from collections.abc import Collection, Iterator, Mapping
+
+from pic.core import wording
+from pic.core.json_values import Raw, text
+from pic.model import names
+from pic.model.files import Change, FilesRead, Unrendered
+from pic.model.notices import Ending, Ref
+from pic.model.plan import Plan, Snapshot
+from pic.planning.hosts.proxies import strangers
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
+from pic.settings.kinds import NAMESPACE, RESOURCE
+from pic.settings.parse import Settings
+from pic.snapshot import unused
+from pic.snapshot.files import account, branch, settings_file
+
+_RELEASES = ("HelmRelease", "HelmChart")
+_REFUSED = (
+    "the branch changes it, and pic cannot show the effect on {}, which it refuses on both sides"
+)
+_PROXIED = "the branch changes it, and visitors of {} reach it through a proxy without a deployment"
+_UNRENDERED = (
+    "the branch changes it, and the hosts that depend on it may come from {}, which is not rendered"
+)
+_TRANSFORMED = (
+    "the branch changes it without an effect as it is written, but {} may apply it otherwise"
+)
+
+
+class Unseen:
+    """Says for each such object whether the two plans show all that follows from its change."""
+
+    def __init__(
+        self,
+        files: FilesRead,
+        base: Plan,
+        plan: Plan,
+        changed_hosts: Collection[str],
+        proxied: Mapping[Ref, str],
+    ) -> None:
+        """`proxied` has what `open_routes` finds on either side."""
+        self._proxied = {about: it for about, it in proxied.items() if it not in changed_hosts}
+        self._files, self._mentioned = files, account.mentioned(files)
+        # A host that the base refuses is not live, so the branch's plan cannot keep it.
+        self._refused = sorted(_refused(base) & _refused(plan), key=lambda it: it.title)
+        self._shown = {
+            source.about
+            for source in (*base.sources, *plan.sources)
+            if any(it.host in changed_hosts for it in source.hosts)
+        }
+        missing = (it for it in files.producers if it.is_missing)
+        self._missing = [it.about for it in missing if not settings_file.installs_pic(it.body)]
+        others = (it for it in self._missing if it.kind not in _RELEASES)
+        self._transformers = () if files.is_rendered else (*files.transformers, *others)
+
+    def changes(self) -> Iterator[Unrendered]:
+        """Yield the changes that are not reviewed."""
+        listed = {it.about for it in self._files.unreviewed}
+        for about, change in self._files.changed.items():
+            if about not in listed and (why := self._why(about, change)):
+                yield Unrendered(about, change, why=why)
+
+    def _why(self, about: Ref, change: Change) -> str:
+        if about.kind == RESOURCE or (about.kind, change) == (NAMESPACE, Change.ADDED):
+            return ""
+        if about in self._refused:
+            return _REFUSED.format("a host of it")
+        if about in self._proxied:
+            return _PROXIED.format(self._proxied[about])
+        if why := self._unseen_dependents(about):
+            return why
+        if self._transformers and about not in self._shown:
+            return _TRANSFORMED.format(self._transformers[0].title)
+        return ""
+
+    def _unseen_dependents(self, about: Ref) -> str:
+        """Any host may depend on a Gateway, a policy or a setting, but only a few on a Service."""
+        if about.kind in names.SOURCE_KINDS:
+            return ""
+        refused, missing = self._refused, self._missing
+        if about.kind == names.SERVICE:
+            refused = [it for it in refused if it.namespace == about.namespace]
+            missing = missing if about.name in self._mentioned else []
+        if refused:
+            return _REFUSED.format(f"a host of {refused[0].title}")
+        return _UNRENDERED.format(missing[0].title) if missing else ""
+
+
+def open_routes(snapshot: Snapshot, settings: Settings, plan: Plan) -> dict[Ref, str]:
+    """Return the host of each route that a proxy serves where Pangolin asks for no login."""
+    if not settings.has_proxies:
+        return {}
+    virtual_hosts = VirtualHosts(snapshot, settings)
+    found = (virtual_hosts.at(it) for it in plan.resources if strangers.can_enter(it.policy))
+    return {served.about: it.host for it in found if it for served in it.served}
+
+
+def _refused(plan: Plan) -> set[Ref]:
+    """Return the sources that pic refuses, or of which it refuses a host."""
+    return {
+        source.about
+        for source in plan.sources
+        if Ending.REFUSED in (source.ending, *(it.ending for it in source.hosts))
+    }
+
+
+def for_lack_of_settings(
+    old: FilesRead, new: FilesRead, settings: Settings
+) -> Iterator[Unrendered]:
+    """Yield each changed object that the default settings ignore, such as an HTTPRoute."""
+    for about in sorted({*old.annotated, *new.annotated}):
+        before, after = old.annotated.get(about), new.annotated.get(about)
+        if before == after:
+            continue
+        keys = (_missing_setting(it, settings) for it in (before, after) if it)
+        if key := next(filter(None, keys), ""):
+            why = (
+                f"the branch changes it. Without {wording.setting(key)}, this report does not show"
+                " all of the effect. Pass --settings with your stack file or the chart's values"
+            )
+            yield Unrendered(about, Change.CHANGED, why=why)
+
+
+def _missing_setting(body: Raw, settings: Settings) -> str:
+    """Return the setting that must be on for an object to count; empty for none."""
+    kind, keys = text(body.get("kind")), unused.our_keys(body)
+    dns_keys = [it for it in keys if it.startswith(names.DNS_PREFIX)]
+    if dns_keys and not settings.capabilities.records:
+        return "targets"
+    if kind in (names.HTTP_ROUTE, names.GATEWAY):
+        return "" if settings.gateways else "gateways"
+    # The object has only DNS annotations, which need none of the settings below.
+    if len(dns_keys) == len(keys):
+        return ""
+    if kind == names.SERVICE and not settings.port_policy:
+        return "portPolicy"
+    # An Ingress of another class is exposed only through its own controller.
+    if branch.is_foreign(kind, body, settings) and not settings.controllers:
+        return "controllers"
+    return ""

@@ -1,0 +1,187 @@
+"""Accounts for everything that a branch changes in files. No I/O.
+
+A change is *reviewed* if pic plans the object, or if both sides have what a tool makes of it. It is
+*irrelevant* if the module of that name lists it. Everything else is *not reviewed*.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from pathlib import PurePosixPath
+
+from pic.model.files import (
+    FILE,
+    Change,
+    EntryRole,
+    FileEntry,
+    FilesRead,
+    OutputVisibility,
+    Producer,
+    Unrendered,
+    Urgency,
+)
+from pic.model.notices import Ref
+from pic.snapshot.files import irrelevant, producers, values
+from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
+from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
+
+_MOVED = "the branch moves it to another file, which may decide whether it is applied"
+_ANY_KIND = ""
+
+
+def of(new: FilesRead, old: FilesRead) -> FilesRead:
+    """Return the branch's files with the account of their changes in `unrendered`."""
+    account = _Account(new, old)
+    found = [it for pair in _differing(new, old) if (it := account.unreviewed(*pair))]
+    listed = {it.about for it in found}
+    unchanged = (replace(it, change=Change.UNCHANGED) for it in new.unrendered)
+    return replace(
+        new,
+        has_base=True,
+        unrendered=(*found, *(it for it in unchanged if it.about not in listed)),
+        changed=account.planned,
+    )
+
+
+def changed_objects(new: FilesRead, old: FilesRead) -> set[Ref]:
+    """Return the objects and files that differ between two sides."""
+    return {(news or olds)[0].about for news, olds in _differing(new, old)}
+
+
+def mentioned(*sides: FilesRead) -> set[str]:
+    """Return each text in the producers whose output is missing. Some name their inputs."""
+    missing = (it for side in sides for it in side.producers if it.is_missing)
+    return set(texts_in([it.body for it in missing]))
+
+
+def _differing(new: FilesRead, old: FilesRead) -> Iterator[tuple[list[FileEntry], list[FileEntry]]]:
+    """Yield the entries of each object and file that differs. Overlays have several of one name."""
+    news, olds = _by_key(new.entries), _by_key(old.entries)
+    for key in sorted(news.keys() | olds.keys()):
+        if news[key] != olds[key]:
+            yield news[key], olds[key]
+
+
+def _by_key(entries: Iterable[FileEntry]) -> dict[Ref, list[FileEntry]]:
+    found = defaultdict(list)
+    for it in entries:
+        found[Ref(FILE, "", it.place) if it.role is EntryRole.FILE else it.about].append(it)
+    return found
+
+
+class _Account:
+    """Judges one change after another.
+
+    Attributes:
+        planned: What the branch does to each object that pic plans.
+    """
+
+    def __init__(self, new: FilesRead, old: FilesRead) -> None:
+        self._sides = new, old
+        self._copied = {*_copied_kinds(new), *_copied_kinds(old)}
+        self._mentioned = mentioned(new, old)
+        self._producers = [_producers_by_name(it) for it in self._sides]
+        self.planned: dict[Ref, Change] = {}
+
+    def unreviewed(self, news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Unrendered | None:
+        """Return the change of an object or a file; None if it is reviewed or irrelevant."""
+        first, change = (*news, *olds)[0], _change(news, olds)
+        if all(map(self._is_irrelevant, (*news, *olds))):
+            return None
+        come, gone = _lacking(news, olds), _lacking(olds, news)
+        differing = [*come, *gone]
+        # With a variable in its name, pic cannot tell which object it is.
+        is_named = "${" not in str(first.about)
+        if differing and is_named and all(it.role is EntryRole.PLANNED for it in differing):
+            self.planned[first.about] = change
+        elif differing and not self._is_shown(first.about, differing):
+            found = self._described(Unrendered(first.about, change), come, gone)
+            if found:
+                return found
+        is_moved = news and olds and {it.place for it in news} != {it.place for it in olds}
+        if is_moved and any(it.chooses_by_path for it in self._sides):
+            return Unrendered(first.about, change, why=_MOVED)
+        return None
+
+    def _is_copied(self, kind: str) -> bool:
+        return not self._copied.isdisjoint((kind, _ANY_KIND))
+
+    def _is_irrelevant(self, entry: FileEntry) -> bool:
+        if entry.role is EntryRole.FILE:
+            return irrelevant.is_file(entry.place or entry.about.name)
+        is_listed = entry.role is EntryRole.IGNORED or irrelevant.is_workload(part(entry.content))
+        return is_listed and not self._is_copied(entry.about.kind)
+
+    def _is_shown(self, about: Ref, entries: Sequence[FileEntry]) -> bool:
+        """Say whether both sides have all that follows from a changed object."""
+        after, before = (it[about] for it in self._producers)
+        if not (after or before):
+            # A tool's output is final, unless it feeds a release that is not rendered.
+            is_output = all(it.role is EntryRole.OUTPUT for it in entries)
+            return is_output and about.name not in self._mentioned
+        if any(it.output is not OutputVisibility.SHOWN for it in (*after, *before)):
+            return False
+        # Labels alone do not prove that the output in a file has followed the change.
+        is_fresh = all(it.is_rendered for it in self._sides)
+        return is_fresh or [it.telling for it in after if it.telling] != [
+            it.telling for it in before if it.telling
+        ]
+
+    def _described(
+        self, found: Unrendered, come: Sequence[FileEntry], gone: Sequence[FileEntry]
+    ) -> Unrendered | None:
+        """Return a change with the values that it is about; None if they are only images."""
+        if len(come) != 1 or len(gone) != 1:
+            return found
+        old, new, is_file = gone[0].content, come[0].content, come[0].role is EntryRole.FILE
+        is_release = not is_file and producers.is_release(part(new))
+        if not (is_release or (is_file and part(old) and part(new))):
+            return found
+        if is_file and PurePosixPath(found.about.name).name in KUSTOMIZATIONS:
+            old, new = map(self._without_images, (old, new))
+            return None if old == new else found
+        passes_images = not self._is_copied(found.about.kind)
+        keys = values.changed(old, new, passes_images=passes_images, is_file=is_file)
+        if not keys:
+            return None
+        if is_release and all(map(values.is_version, keys)) and producers.has_chart(part(new)):
+            return replace(found, urgency=Urgency.CHART_VERSION)
+        urgency = Urgency.ROUTING if any(map(values.is_routing, keys)) else Urgency.UNKNOWN
+        return replace(found, through=values.in_words(keys), urgency=urgency)
+
+    def _without_images(self, kustomization: object) -> object:
+        content = part(kustomization)
+        # These can copy the tag of an image into any field.
+        if "replacements" in content or "vars" in content or self._is_copied("Deployment"):
+            return content
+        return {key: value for key, value in content.items() if key != "images"}
+
+
+def _producers_by_name(files: FilesRead) -> dict[Ref, list[Producer]]:
+    found = defaultdict(list)
+    for it in files.producers:
+        found[it.about].append(it)
+    return found
+
+
+def _lacking(entries: Sequence[FileEntry], others: Sequence[FileEntry]) -> list[FileEntry]:
+    """Return an entry for each content that the other side does not have."""
+    contents, found = [it.content for it in others], []
+    for entry in entries:
+        if entry.content not in contents:
+            contents.append(entry.content)
+            found.append(entry)
+    return found
+
+
+def _change(news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Change:
+    if news and olds:
+        return Change.CHANGED
+    return Change.ADDED if news else Change.REMOVED
+
+
+def _copied_kinds(files: FilesRead) -> Iterator[str]:
+    """Yield the kinds from which a replacement or a variable of kustomize copies a field."""
+    for holder in maps_in([it.content for it in files.entries if it.role is EntryRole.FILE]):
+        sources = maps_at(holder, "source" if "targets" in holder else "objref")
+        yield from (word(it, "kind") for it in sources)

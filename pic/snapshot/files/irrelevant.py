@@ -1,0 +1,44 @@
+"""Lists the changes that cannot affect a host. A review takes no other for harmless. No I/O."""
+
+import re
+from pathlib import PurePosixPath
+
+from pic.core.json_values import Raw
+from pic.snapshot.loose import group_of
+
+_DOCUMENTATION = re.compile(
+    r"(?i).*\.(md|mdx|rst|adoc|png|jpe?g|gif|svg|webp|ico|pdf)"
+    r"|(readme|licen[cs]e|copying|changelog|codeowners)(\.txt)?"
+)
+# The files and folders of CI systems, bots and editors, and pic's settings of other stacks.
+_TOOLING = re.compile(
+    r"\.(github|gitea|forgejo|gitlab|circleci|woodpecker|drone|travis)(\W.*)?|Jenkinsfile"
+    r"|\.?renovate.*|\.pre-commit.*|\.?mise(\..*)?|\.yamllint.*|Pulumi\..+\.yaml"
+    r"|\.(vscode|idea|devcontainer|editorconfig|gitignore|gitattributes)"
+)
+_WORKLOADS = frozenset(
+    {
+        *(("apps", it) for it in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
+        *(("batch", it) for it in ("Job", "CronJob")),
+        *(("", it) for it in ("Pod", "ServiceAccount", "PersistentVolumeClaim")),
+        ("autoscaling", "HorizontalPodAutoscaler"),
+        ("policy", "PodDisruptionBudget"),
+    }
+)
+_IMAGE = re.compile(r"(?s)(.*\.)?(image|\w+Image)(\.(registry|repository|tag|digest))?")
+
+
+def is_file(path: str) -> bool:
+    """Say whether a file without objects is documentation, or belongs to CI or an editor."""
+    file = PurePosixPath(path)
+    return bool(_DOCUMENTATION.fullmatch(file.name)) or any(map(_TOOLING.fullmatch, file.parts))
+
+
+def is_workload(body: Raw) -> bool:
+    """Say whether an object runs pods, or only serves to run them."""
+    return (group_of(body), body.get("kind")) in _WORKLOADS
+
+
+def is_image(key: str) -> bool:
+    """Say whether a key of a chart's values, such as `app.image.tag`, chooses an image."""
+    return bool(_IMAGE.fullmatch(key))

@@ -1,0 +1,95 @@
+"""Finds the producers among some objects, and whether their output is there too. No I/O."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import PurePosixPath
+
+from pic.core.json_values import Raw
+from pic.model.files import OutputVisibility, Producer
+from pic.model.names import HTTP_ROUTE, INGRESS
+from pic.snapshot.files import producers
+from pic.snapshot.files.manifest_files import CHART
+from pic.snapshot.files.producers import Mark, ProducerKind
+from pic.snapshot.loose import ref_of
+
+# Objects of other kinds often have a release's labels by hand, such as a volume that Helm adopts.
+_TELLING = frozenset({INGRESS, HTTP_ROUTE, "Deployment", "StatefulSet", "DaemonSet"})
+
+
+def survey(bodies: Sequence[Raw], paths: Iterable[str], namespace: str = "") -> Iterator[Producer]:
+    """Yield the producers in some files.
+
+    Args:
+        bodies: The objects in the files.
+        paths: The absolute paths of all files.
+        namespace: The namespace of objects that name none; empty if the user has not said it.
+    """
+    found = [(body, row) for body in bodies if (row := producers.row_of(body))]
+    if not found:
+        return
+    outputs = _Outputs(bodies, found, paths, namespace)
+    for body, row in found:
+        yield Producer(ref_of(body), body, outputs.of(body, row), outputs.telling(body, row))
+
+
+class _Outputs:
+    """Tells whose output the files have."""
+
+    def __init__(
+        self,
+        bodies: Sequence[Raw],
+        found: Sequence[tuple[Raw, ProducerKind]],
+        paths: Iterable[str],
+        namespace: str,
+    ) -> None:
+        self._namespace = namespace
+        self._places: dict[tuple[str, str], set[str]] = defaultdict(set)
+        self._marked: dict[tuple[str, str], list[Raw]] = defaultdict(list)
+        for body in bodies:
+            row = producers.row_of(body)
+            own = {it for marks in row.marks(body) for it in marks} if row else ()
+            # A producer that has the labels of its own release is not its output.
+            for mark in producers.marks_of(body):
+                if all((it.tool, it.name) != (mark.tool, mark.name) for it in own):
+                    self._places[mark.tool, mark.name].add(mark.namespace)
+                    self._marked[mark.tool, mark.name].append(body)
+        self._namesakes = Counter(
+            (it.tool, it.name) for body, row in found for marks in row.marks(body) for it in marks
+        )
+        files = list(map(PurePosixPath, paths))
+        charts = {it.parent for it in files if it.name == CHART}
+        self._folders = {
+            folder.parts[start:]
+            for folder in {parent for it in files for parent in it.parents} - charts
+            for start in range(len(folder.parts))
+        }
+
+    def of(self, body: Raw, row: ProducerKind) -> OutputVisibility:
+        if any(marks and all(map(self._has, marks)) for marks in row.marks(body)):
+            return OutputVisibility.SHOWN
+        folders = [PurePosixPath(it.lstrip("/")).parts for it in row.folders(body)]
+        is_there = folders and self._folders.issuperset(folders)
+        return OutputVisibility.IMPLIED if is_there else OutputVisibility.MISSING
+
+    def telling(self, body: Raw, row: ProducerKind) -> tuple[Raw, ...]:
+        """Return the value of `Producer.telling`."""
+        marks = [it for marks in row.marks(body) for it in marks if self._has(it)]
+        return tuple(
+            it
+            for mark in marks
+            for it in self._marked[mark.tool, mark.name]
+            if it["kind"] in _TELLING and _may_be_in(it, mark.namespace)
+        )
+
+    def _has(self, mark: Mark) -> bool:
+        places = self._places.get((mark.tool, mark.name), set())
+        # Most charts leave the namespace out, and all leave it out of some kinds.
+        named = (places - {""}) or ({self._namespace} - {""} if places else set())
+        wanted = mark.namespace or self._namespace
+        if wanted and named and mark.tool != producers.ARGO:
+            return wanted in named
+        return bool(places) and self._namesakes[mark.tool, mark.name] == 1
+
+
+def _may_be_in(body: Raw, namespace: str) -> bool:
+    return not namespace or ref_of(body).namespace in ("", namespace)

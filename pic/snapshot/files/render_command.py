@@ -1,0 +1,137 @@
+"""Runs the user's `--render-command` in a scratch copy of one side of a review.
+
+The command may change its files, and a renderer of Flux needs a git repository around them.
+"""
+
+import base64
+import re
+import shutil
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from pathlib import Path
+
+from pic.core.errors import ManifestError
+from pic.core.json_values import text
+from pic.model.files import FilesRead, OutputVisibility, Unrendered
+from pic.model.names import ASKING_KINDS
+from pic.model.notices import Ref
+from pic.snapshot.files import account, git, rendering
+from pic.snapshot.files.layout import OF_FLUX
+from pic.snapshot.files.manifest_files import LIMITS
+from pic.snapshot.files.manifests import FileOptions
+from pic.snapshot.files.rendering import ToolResult
+from pic.snapshot.files.sides import Sides
+from pic.snapshot.loose import group_of, part, texts_in
+
+FLAG = "--render-command"
+_PASSED_OVER = f"the branch changes it, and the output of {FLAG} does not show it"
+# What flate writes for a value that SOPS has encrypted.
+_PLACEHOLDER = re.compile(rb"\.\.PLACEHOLDER_([\w-]+)\.\.", re.IGNORECASE)
+# Shorter texts are also the words of any message.
+_SHORTEST_VALUE, _SHORTEST_PART = 3, 8
+
+
+def run(command: str, options: FileOptions, sides: Sides, copy: Path) -> ToolResult:
+    """Copy the folder of a side, and run the command where the user has started pic.
+
+    Raises:
+        ManifestError: The side is no folder, or the command takes or writes too much.
+    """
+
+    def ignored(folder: str, names: list[str]) -> list[str]:
+        return [it for it in names if it == ".git" or sides.unread.get(f"{folder}/{it}") == ""]
+
+    root = options.root
+    try:
+        shutil.copytree(root, copy, symlinks=True, ignore=ignored)
+        _fill_in(copy, options.variables)
+    except OSError as error:
+        raise ManifestError(FLAG, f"it needs a copy of the folder {root}: {error}") from error
+    if repository := git.repository_of(sides.branch_root):
+        repository.copy_origin(copy)
+    here = Path.cwd().resolve()
+    if here.is_relative_to(sides.branch_root):
+        copy /= here.relative_to(sides.branch_root)
+    return rendering.run(["sh", "-c", command], FLAG, LIMITS.file, rendering.SECONDS, copy)
+
+
+def _fill_in(folder: Path, variables: Mapping[str, str]) -> None:
+    """Write the user's variables into the copy. A renderer may leave those of a Secret empty."""
+    for file in folder.rglob("*.y*ml") if variables else ():
+        if file.is_file() and not file.is_symlink():
+            content = file.read_bytes()
+            for name, value in variables.items():
+                content = content.replace(f"${{{name}}}".encode(), value.encode())
+            file.write_bytes(content)
+
+
+def filled(output: bytes, variables: Mapping[str, str]) -> bytes:
+    """Give each placeholder the value of its variable, or else an example that fits a host name."""
+    given = {name.lower(): value for name, value in variables.items()}
+
+    def value(found: re.Match[bytes]) -> bytes:
+        name = found[1].decode().lower()
+        return given.get(name, f"{name.replace('_', '-')}.example").encode()
+
+    return _PLACEHOLDER.sub(value, output)
+
+
+def without_secrets(said: str, files: FilesRead) -> str:
+    """Return what a renderer has said, without any value of the Secrets in its files."""
+    for value in sorted(_secret_values(files), key=len, reverse=True):
+        if len(value) >= _SHORTEST_VALUE:
+            said = said.replace(value, "…")
+    return said
+
+
+def _secret_values(files: FilesRead) -> Iterator[str]:
+    for secret in (it.content for it in files.entries if it.about.kind == "Secret"):
+        encoded = [text(it) for it in part(secret, "data").values()]
+        plain = [str(it) for it in part(secret, "stringData").values()]
+        # A message may quote only a part of a value, and has no line breaks.
+        for value in (*encoded, *map(_decoded, encoded), *plain):
+            yield value
+            yield from (it for it in value.split() if len(it) >= _SHORTEST_PART)
+
+
+def _decoded(value: str) -> str:
+    try:
+        return base64.b64decode(value).decode(errors="replace")
+    except ValueError:
+        return ""
+
+
+def without_output(rendered: FilesRead) -> str:
+    """Return a sentence about a Flux Kustomization that has no output, as a suspended one has."""
+    for it in rendered.producers:
+        if group_of(it.body) == OF_FLUX and it.output is not OutputVisibility.SHOWN:
+            return f"it has rendered nothing for {it.about.title}"
+    return ""
+
+
+def unshown(
+    rendered: FilesRead, rendered_base: FilesRead, new: FilesRead, old: FilesRead
+) -> list[Unrendered]:
+    """Return the changes of the files behind an output, `new` and `old`, that it does not show.
+
+    Of an incomplete output, those are all that have left it as it was. Otherwise they are only the
+    objects that the command has passed over.
+    """
+    sources = account.of(new, old)
+    planned = (Unrendered(about, change) for about, change in sources.changed.items())
+    changes = [*sources.unreviewed, *planned]
+    if rendered.render_failure:
+        shown = account.changed_objects(rendered, rendered_base)
+        shown |= {replace(it, namespace="") for it in shown}
+        return [it for it in changes if it.about not in shown]
+    # A tool may add a prefix to a name, and a chart names its objects after the release.
+    names = " ".join({it.about.name for it in (*rendered.entries, *rendered_base.entries)})
+    makers = {it.about.kind for it in (*new.producers, *old.producers)} | {*ASKING_KINDS}
+    inputs = set(texts_in([it.body for it in (*rendered.producers, *rendered_base.producers)]))
+
+    def is_passed_over(about: Ref) -> bool:
+        if about.kind == "Secret":  # no renderer can decrypt it
+            return about.name in inputs
+        return about.kind in makers and about.name not in names and "${" not in about.name
+
+    return [replace(it, why=_PASSED_OVER) for it in changes if is_passed_over(it.about)]
