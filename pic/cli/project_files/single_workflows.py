@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pic.backend import location, stores
 from pic.cli import shipped
-from pic.cli.project_files import pipeline_files, requirements, wheel
+from pic.cli.project_files import flux, pipeline_files, requirements, wheel
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 from pic.settings import project_file
@@ -39,11 +39,19 @@ def review(root: Path, stack: str, forge: str) -> Iterator[str]:
     """
     name = short_name(stack)
     with pipeline_files.explained_errors():
-        values = {}
+        values, entry = {}, ""
         if not os.path.lexists(root / pipeline_files.single_path(forge, REVIEW, name)):
             values["PIC"], lines = _provide_pic(root)
+            entry = flux.entry(root)
             yield from lines
-        yield from _write(root, name, forge, REVIEW, _filled(forge, REVIEW, NAME=name, **values))
+        text = _filled(forge, REVIEW, NAME=name, **values)
+        text = flux.with_flate(text, forge, entry) if entry else text
+        yield from _write(root, name, forge, REVIEW, text)
+    if entry:
+        yield (
+            f"This is a Flux repository, so the job downloads flate {flux.FLATE_VERSION}, and"
+            f" renders {entry} with it. If Flux starts at another folder, change --path"
+        )
     yield (
         "The review reads every manifest in this repository, and needs no secret. To name folders,"
         " a renderer or the chart's values, change the flags of diff in the workflow"

@@ -57,6 +57,34 @@ def test_the_review_is_one_file_whose_token_reaches_only_the_comment(capsys):
     assert says(capsys.readouterr().out, str(REVIEW))
 
 
+FLUX = "{{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, spec: {{path: {}}}}}"
+
+
+@pytest.mark.parametrize("forge", ["github", "gitlab"])
+@pytest.mark.parametrize(
+    ("applied", "entry"),
+    [
+        ({"home/flux-system/sync.yaml": "./home", "home/apps.yaml": "./apps"}, "home"),
+        ({"flux/all.yaml": "./apps", "apps/a/ks.yaml": "apps/a", "parts/ks.yaml": "parts"}, "flux"),
+        ({"flux/apps.yaml": "./apps"}, "flux"),
+    ],
+    ids=["bootstrap", "component", "one"],
+)
+def test_a_flux_repository_is_rendered_from_its_top(forge, applied, entry):
+    for name, folder in applied.items():
+        Path(folder).mkdir(parents=True, exist_ok=True)
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_text(FLUX.format(folder))
+
+    assert review(forge) == 0
+
+    workflow = str(
+        yaml.safe_load(Path(pipeline_files.single_path(forge, "review", "prod")).read_text())
+    )
+    assert re.findall(r'--render-command "\S+/flate build all --path (\S+)', workflow) == [entry]
+    assert workflow.count("flate_0.5.1_linux_amd64.tar.gz") == 1
+
+
 @pytest.mark.parametrize(
     "installed",
     [

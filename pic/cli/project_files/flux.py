@@ -1,0 +1,92 @@
+"""Makes the review of a Flux repository render both sides with flate."""
+
+import io
+import os
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path, PurePosixPath
+from typing import NamedTuple
+
+from pic.core.errors import ManifestError
+from pic.snapshot.files import manifest_files, manifests
+from pic.snapshot.files.layout import OF_FLUX
+from pic.snapshot.files.manifest_files import FileFilter
+from pic.snapshot.loose import group_of, word
+
+FLATE_VERSION = "0.5.1"
+_ARCHIVE = (
+    "https://github.com/home-operations/flate/releases/download"
+    f"/v{FLATE_VERSION}/flate_{FLATE_VERSION}_linux_amd64.tar.gz"
+)
+_API_VERSIONS = (
+    "networking.k8s.io/v1/Ingress,gateway.networking.k8s.io/v1"
+    ",gateway.networking.k8s.io/v1/HTTPRoute"
+)
+# What needs no quotes, in YAML and in a shell.
+_PLAIN_PATH = re.compile(r"[\w./-]+")
+
+
+class _Kustomization(NamedTuple):
+    """The file of a Flux Kustomization, and the folder that it applies."""
+
+    file: PurePosixPath
+    folder: PurePosixPath
+
+
+def entry(root: Path) -> str:
+    """Return the folder from which Flux reaches all its Kustomizations; empty if there is none."""
+    found = list(_kustomizations(root))
+    if not found:
+        return ""
+    # One that applies no other may be part of a component, which is outside every such folder.
+    parents = [it for it in found if any(_applies(it, other) for other in found)] or found
+    tops = [it for it in parents if not any(_applies(other, it) for other in parents)] or parents
+    folder = os.path.commonpath([_start(*it) for it in tops]) or "."
+    return folder if _PLAIN_PATH.fullmatch(folder) else "."
+
+
+def _applies(outer: _Kustomization, inner: _Kustomization) -> bool:
+    return outer.file != inner.file and inner.file.is_relative_to(outer.folder)
+
+
+def _start(file: PurePosixPath, folder: PurePosixPath) -> PurePosixPath:
+    """Return where a renderer finds a Kustomization. That of a bootstrap applies itself."""
+    return folder if file.is_relative_to(folder) else file.parent
+
+
+def _kustomizations(root: Path) -> Iterator[_Kustomization]:
+    """Yield each Flux Kustomization that applies a folder in `root`."""
+    files = FileFilter([".venv"], skip_broken=True)
+    # A repository without manifests is an error to the reader.
+    with suppress(ManifestError):
+        for where, content in manifest_files.contents([str(root)], io.BytesIO(), files=files):
+            if not (isinstance(content, bytes) and OF_FLUX.encode() in content):
+                continue
+            with suppress(ManifestError):
+                for body in (it.body for it in manifests.parse(content, where)):
+                    path = word(body, "spec", "path").lstrip("/")
+                    if group_of(body) == OF_FLUX and path and (root / path).is_dir():
+                        file = PurePosixPath(os.path.relpath(where, root))
+                        yield _Kustomization(file, PurePosixPath(path))
+
+
+def with_flate(workflow: str, forge: str, folder: str) -> str:
+    """Return the text of a review's workflow with the download of flate, and the flag for it."""
+    place = "$RUNNER_TEMP" if forge == "github" else "$venv"
+    download = f'curl -fsSL {_ARCHIVE} | tar -xz -C "{place}" flate'
+    command = (
+        f"{place}/flate build all --path {folder} --restrict-egress --allow-missing-secrets"
+        f" --api-versions {_API_VERSIONS}"
+    )
+    if forge == "github":
+        workflow = workflow.replace(
+            "      - run: >\n", f"      - run: {download}\n      - run: >\n", 1
+        )
+    else:
+        workflow = workflow.replace(
+            "    - rm -f comment.md\n", f"    - rm -f comment.md\n    - {download}\n"
+        )
+    return re.sub(
+        r"(?m)^( +)(?=--manifests )", rf'\1--render-command "{command}"\n\1', workflow, count=1
+    )
