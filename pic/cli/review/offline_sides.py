@@ -95,7 +95,7 @@ def _render(command: str, side: _Side, both: Sides, scratch: Path) -> _Rendered:
         ManifestError: The command prints nothing.
     """
     # Every kind counts, since the settings may be known only from the output.
-    unfiltered = replace(side.options, also=manifests.EVERY_KIND)
+    unfiltered = replace(side.options, also=manifests.EVERY_KIND, is_input=True)
     sources = manifests.read(side.paths, io.BytesIO(), unfiltered).files
     result = render_command.run(command, side.options, both, scratch / side.name)
     failure = render_command.without_secrets(result.failure, sources) if result.code else ""

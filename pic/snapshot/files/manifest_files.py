@@ -48,7 +48,10 @@ class FileFilter:
         skipped: The broken files that were left out.
         kustomizations: The folders with a kustomization, whose files are read as they are.
         others: The path and a digest of each file in a folder that is not read as a manifest.
+        may_be_empty: Whether a folder without manifests is no error.
     """
+
+    may_be_empty = False
 
     def __init__(
         self,
@@ -259,7 +262,7 @@ def _rendered(root: str, renderer: Renderer, limit: int) -> _Source:
 
 def _members(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
     names = sorted(_names(path, root, reading.files))
-    if not names:
+    if not (names or reading.files.may_be_empty):
         excluded = reading.files.excluded
         without = f"the folder has no {', '.join(EXTENSIONS)} files"
         raise ManifestError(path, "--exclude leaves out all its files" if excluded else without)

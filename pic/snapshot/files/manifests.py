@@ -90,6 +90,7 @@ class FileOptions:
         unread: What git says in place of the content of some files and folders, by real path. An
             empty text means that git ignores it.
         output_name: What messages call the one file that a tool has just written; else empty.
+        is_input: Whether a tool renders the files, so that they need not have any manifest.
     """
 
     namespace: str = ""
@@ -107,16 +108,19 @@ class FileOptions:
     root: str = ""
     unread: Mapping[str, str] = field(default_factory=dict)
     output_name: str = ""
+    is_input: bool = False
 
     def filter(self) -> FileFilter:
         """Return a new filter for the files of folders."""
-        return FileFilter(
+        files = FileFilter(
             self.exclude,
             skip_broken=self.skip_broken,
             compared=self.compared,
             listed=self.listed,
             unread=self.unread,
         )
+        files.may_be_empty = self.is_input
+        return files
 
 
 @frozen
@@ -167,9 +171,9 @@ def read(
     if options.compared:
         files = [_laid_out(it, layout, filter_, places) for it in files]
     found = [document for file in files for document in file.objects]
-    if options.compared and filter_.skipped and not found:
+    if options.compared and filter_.skipped and not (found or options.is_input):
         raise ManifestError(filter_.skipped[0].where, filter_.skipped[0].problem)
-    if filter_.skipped and not files:
+    if options.skip_broken and filter_.skipped and not files:
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)

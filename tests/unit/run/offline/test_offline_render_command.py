@@ -31,6 +31,15 @@ def test_the_output_is_reviewed_and_the_checkout_stays_as_it_is(repo):
     assert repo.git("status", "--short") == b" M deploy/login\n"
 
 
+def test_the_files_need_not_have_a_manifest(repo):
+    for name in ("admin", "blog"):
+        repo.git("mv", f"deploy/{name}.yaml", f"deploy/{name}.in")
+    repo.commit()
+    repo.write("deploy/admin.in", ingress("admin"))
+
+    assert repo.changes(render(CAT.replace("yaml", "in"))) == {"held": ["admin"]}
+
+
 def test_the_copy_is_a_repository_with_the_origin_and_without_its_password(repo):
     repo.git("remote", "add", "origin", "https://job:token@git.example/ops")
 
