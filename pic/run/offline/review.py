@@ -31,6 +31,7 @@ from pic.snapshot.files.applied import Applied
 _UNKNOWN = (
     "This review compares files only, and cannot know what else the cluster and Pangolin have."
 )
+_WITHOUT_SETTINGS = "the branch changes it, and its effect depends on settings that pic cannot use"
 _NO_HOSTS = "Neither side has a host for pic."
 _NOTHING_SURVIVES = "If the stack has no other {}, a deployment needs an approval to remove these."
 
@@ -107,6 +108,10 @@ def _with_unseen_changes(
     found: list[Unrendered] = []
     if not settings.has_file:
         found += unseen.for_lack_of_settings(applied.base_files, files, settings.branch)
+    if settings.is_unread:
+        listed = {it.about for it in (*found, *files.unreviewed)}
+        others = (it for it in files.changed.items() if it[0] not in listed)
+        found += (Unrendered(about, change, why=_WITHOUT_SETTINGS) for about, change in others)
     # A setting is like an object on which every host depends.
     changed = dict.fromkeys((it.about for it in settings.notices if not it.urgent), Change.CHANGED)
     files = replace(files, changed={**files.changed, **changed})

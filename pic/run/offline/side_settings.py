@@ -64,6 +64,7 @@ class SideSettings:
     Attributes:
         assumption: A sentence on what pic assumes; empty if each side has its own file.
         has_file: Whether any side has a file with settings.
+        is_unread: Whether the files have settings that pic could not use.
     """
 
     stack: str
@@ -72,6 +73,7 @@ class SideSettings:
     notices: tuple[Notice, ...] = ()
     assumption: str = ""
     has_file: bool = True
+    is_unread: bool = False
 
 
 def load(sides: Sides, choice: Choice) -> SideSettings:
@@ -108,24 +110,30 @@ def _of_releases(stack: str, choice: Choice) -> SideSettings:
     """
     olds, news = choice.base_releases(), choice.releases()
     if not (olds or news):
-        return _defaults(stack, choice, "It has no file with settings")
+        return _defaults(stack, choice)
     if (count := max(len(olds), len(news))) > 1:
-        return _defaults(stack, choice, f"It needs --settings to choose among {count} releases")
+        return _defaults(stack, choice, f"the files have {count} releases of pic. Pass --settings")
     old, new = (olds or news)[0], (news or olds)[0]
     title = ref_of(new).title
     try:
         base = _parsed(settings_file.of_chart([old], choice.base_variables or None, title), choice)
     except SettingsError as error:
-        return _defaults(stack, choice, f"It cannot use the settings of {error.problems[0]}")
+        return _defaults(stack, choice, error.problems[0])
     branch = _parsed(settings_file.of_chart([new], choice.variables or None, title), choice)
     assumption = f"It uses the settings of {title}."
     return SideSettings(stack, base, branch, tuple(_changed(base, branch)), assumption)
 
 
-def _defaults(stack: str, choice: Choice, why: str) -> SideSettings:
+def _defaults(stack: str, choice: Choice, problem: str = "") -> SideSettings:
+    """Return the default settings. `problem` says why pic cannot use those in the files."""
     settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
-    assumption = f"{why}, and assumes {settings.capabilities.host_kind.target}."
-    return SideSettings(stack, settings, settings, assumption=assumption, has_file=False)
+    assumed = settings.capabilities.host_kind.target
+    assumption = f"It has no file with settings, and assumes {assumed}."
+    if problem:
+        assumption = f"It cannot use your settings, and assumes {assumed}: {problem}."
+    return SideSettings(
+        stack, settings, settings, assumption=assumption, has_file=False, is_unread=bool(problem)
+    )
 
 
 def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:

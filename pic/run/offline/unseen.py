@@ -19,17 +19,20 @@ _RELEASES = ("HelmRelease", "HelmChart")
 _REFUSED = (
     "the branch changes it, and pic cannot show the effect on {}, which it refuses on both sides"
 )
-_PROXIED = "the branch changes it, and visitors of {} reach it through a proxy without a deployment"
+_PROXIED = (
+    "the branch changes this route, which visitors of {} reach through a proxy. Such a change takes"
+    " effect when it is applied, and pic cannot hold it"
+)
 _UNRENDERED = (
     "the branch changes it, and the hosts that depend on it may come from {}, which is not rendered"
 )
 _TRANSFORMED = (
-    "the branch changes it without an effect as it is written, but {} may apply it otherwise"
+    "the branch changes it. As written, that changes no host, but {} may alter the object"
 )
 
 
 class Unseen:
-    """Says for each such object whether the two plans show all that follows from its change."""
+    """Says whether the plans of base and branch show all that follows from an object's change."""
 
     def __init__(
         self,

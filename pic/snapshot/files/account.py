@@ -1,9 +1,10 @@
 """Accounts for everything that a branch changes in files. No I/O.
 
 A change is *reviewed* if pic plans the object, or if both sides have what a tool makes of it. It is
-*irrelevant* if the module of that name lists it. Everything else is *not reviewed*.
+*irrelevant* if `irrelevant.py` lists it. Everything else is *not reviewed*.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -80,6 +81,7 @@ class _Account:
         self._sides = new, old
         self._copied = {*_copied_kinds(new), *_copied_kinds(old)}
         self._mentioned = mentioned(new, old)
+        self._named_files = {*_named_files(new), *_named_files(old)}
         self._producers = [_producers_by_name(it) for it in self._sides]
         self.planned: dict[Ref, Change] = {}
 
@@ -108,7 +110,8 @@ class _Account:
 
     def _is_irrelevant(self, entry: FileEntry) -> bool:
         if entry.role is EntryRole.FILE:
-            return irrelevant.is_file(entry.place or entry.about.name)
+            is_input = PurePosixPath(entry.about.name).name in self._named_files
+            return not is_input and irrelevant.is_file(entry.place or entry.about.name)
         is_listed = entry.role is EntryRole.IGNORED or irrelevant.is_workload(part(entry.content))
         return is_listed and not self._is_copied(entry.about.kind)
 
@@ -178,6 +181,13 @@ def _change(news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Change:
     if news and olds:
         return Change.CHANGED
     return Change.ADDED if news else Change.REMOVED
+
+
+def _named_files(files: FilesRead) -> Iterator[str]:
+    """Yield the last part of each path that a kustomization or a producer may name."""
+    kustomizations = (it for it in files.entries if it.about.name.endswith(tuple(KUSTOMIZATIONS)))
+    contents = [*(it.content for it in kustomizations), *(it.body for it in files.producers)]
+    return (re.split("[/=]", it)[-1] for it in texts_in(contents))
 
 
 def _copied_kinds(files: FilesRead) -> Iterator[str]:

@@ -10,12 +10,14 @@ _DOCUMENTATION = re.compile(
     r"(?i).*\.(md|mdx|rst|adoc|png|jpe?g|gif|svg|webp|ico|pdf)"
     r"|(readme|licen[cs]e|copying|changelog|codeowners)(\.txt)?"
 )
-# The files and folders of CI systems, bots and editors, and pic's settings of other stacks.
-_TOOLING = re.compile(
-    r"\.(github|gitea|forgejo|gitlab|circleci|woodpecker|drone|travis)(\W.*)?|Jenkinsfile"
-    r"|\.?renovate.*|\.pre-commit.*|\.?mise(\..*)?|\.yamllint.*|Pulumi\..+\.yaml"
-    r"|\.(vscode|idea|devcontainer|editorconfig|gitignore|gitattributes)"
+# CI systems, bots and editors. Only a hidden folder is theirs, since an application may be called
+# renovate too.
+_HIDDEN = re.compile(
+    r"\.(github|gitea|forgejo|gitlab|circleci|woodpecker|drone|travis|renovate(rc)?|pre-commit"
+    r"|mise|yamllint|vscode|idea|devcontainer|editorconfig|gitignore|gitattributes)(\W.*)?"
 )
+# The last are pic's stack files, which a review compares as settings.
+_TOOLING = re.compile(r"Jenkinsfile|renovate\.json5?|mise\.(toml|lock)|Pulumi\..+\.yaml")
 _WORKLOADS = frozenset(
     {
         *(("apps", it) for it in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
@@ -31,7 +33,10 @@ _IMAGE = re.compile(r"(?s)(.*\.)?(image|\w+Image)(\.(registry|repository|tag|dig
 def is_file(path: str) -> bool:
     """Say whether a file without objects is documentation, or belongs to CI or an editor."""
     file = PurePosixPath(path)
-    return bool(_DOCUMENTATION.fullmatch(file.name)) or any(map(_TOOLING.fullmatch, file.parts))
+    if "templates" in file.parts:  # Helm reads these, whatever their ending is.
+        return False
+    is_named = _DOCUMENTATION.fullmatch(file.name) or _TOOLING.fullmatch(file.name)
+    return bool(is_named) or any(map(_HIDDEN.fullmatch, file.parts))
 
 
 def is_workload(body: Raw) -> bool:

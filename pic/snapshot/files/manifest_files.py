@@ -49,9 +49,11 @@ class FileFilter:
         kustomizations: The folders with a kustomization, whose files are read as they are.
         others: The path and a digest of each file in a folder that is not read as a manifest.
         may_be_empty: Whether a folder without manifests is no error.
+        root: As in `manifests.FileOptions`.
     """
 
     may_be_empty = False
+    root = ""
 
     def __init__(
         self,
@@ -99,11 +101,11 @@ class FileFilter:
         """Note a file in `others`, if the files are to be compared."""
         if self._listed and ".git" not in path.parts:
             # An unreadable file counts as changed, since its path differs between the sides.
-            self.others.append((str(path), _digest(path) or os.path.realpath(path)))
+            self.others.append((str(path), _digest(path, self.root) or os.path.realpath(path)))
 
     def refuse_file(self, error: ManifestError, path: str) -> None:
         """Leave out a file that pic could not open, or raise the error, as `refuse` does."""
-        self.refuse(error, _digest(Path(path)) if self._compared else "")
+        self.refuse(error, _digest(Path(path), self.root) if self._compared else "")
 
     def refuse(self, error: ManifestError, digest: str = "", place: str = "") -> None:
         """Leave out the file that an error is about.
@@ -307,11 +309,14 @@ def note_unused_by_helm(paths: Sequence[str], files: FileFilter) -> None:
                 files.note_other(file)
 
 
-def _digest(path: Path) -> str:
+def _digest(path: Path, root: str) -> str:
     """Return what tells whether a file or a link has changed; empty if it cannot be read."""
     try:
         if path.is_symlink():
-            return f"link to {path.readlink()}"
+            # A branch can change what a link leads to, if that is in the repository.
+            target = Path(os.path.realpath(path))
+            is_inside = root and target.is_relative_to(root) and not target.is_symlink()
+            return f"link to {path.readlink()} {_digest(target, root) if is_inside else ''}"
         if not path.is_file():
             return ""
         with path.open("rb") as content:

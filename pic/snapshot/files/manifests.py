@@ -119,7 +119,7 @@ class FileOptions:
             listed=self.listed,
             unread=self.unread,
         )
-        files.may_be_empty = self.is_input
+        files.may_be_empty, files.root = self.is_input, self.root
         return files
 
 

@@ -124,14 +124,18 @@ def unshown(
         shown = account.changed_objects(rendered, rendered_base)
         shown |= {replace(it, namespace="") for it in shown}
         return [it for it in changes if it.about not in shown]
-    # A tool may add a prefix to a name, and a chart names its objects after the release.
-    names = " ".join({it.about.name for it in (*rendered.entries, *rendered_base.entries)})
+    printed = {it.about for it in (*rendered.entries, *rendered_base.entries)}
     makers = {it.about.kind for it in (*new.producers, *old.producers)} | {*ASKING_KINDS}
     inputs = set(texts_in([it.body for it in (*rendered.producers, *rendered_base.producers)]))
 
     def is_passed_over(about: Ref) -> bool:
         if about.kind == "Secret":  # no renderer can decrypt it
             return about.name in inputs
-        return about.kind in makers and about.name not in names and "${" not in about.name
+        if about.kind not in makers or "${" in about.name:
+            return False
+        # A tool may add a prefix to a name, and a chart names its objects after the release.
+        kinds = (it for it in printed if it.kind == about.kind or about.kind not in ASKING_KINDS)
+        return not any(f"-{about.name}-" in f"-{it.name}-" for it in kinds)
 
-    return [replace(it, why=_PASSED_OVER) for it in changes if is_passed_over(it.about)]
+    unprinted = (it for it in changes if it.about not in printed or it.about.kind == "Secret")
+    return [replace(it, why=_PASSED_OVER) for it in unprinted if is_passed_over(it.about)]

@@ -37,7 +37,7 @@ def changed(old: object, new: object, *, passes_images: bool, is_file: bool = Fa
             continue
         key = ".".join(path)
         is_value = path in before and path in after and (is_file or _HOLDER.match(key))
-        if not (passes_images and is_value and irrelevant.is_image(key)):
+        if not (passes_images and is_value and irrelevant.is_image(key)) or is_routing(key):
             keys.append(key)
     return keys
 

@@ -22,7 +22,17 @@ def warnings(repo, *flags, **paths):
 
 
 @pytest.mark.parametrize(
-    "name", ["a.patch", "s.env", "Kustomization", ".sourceignore", "x.jsonnet", "docs/values.yaml"]
+    "name",
+    [
+        "a.patch",
+        "s.env",
+        "Kustomization",
+        ".sourceignore",
+        "x.jsonnet",
+        "docs/values.yaml",
+        "renovate/values.yaml",
+        "shop/templates/_a.md",
+    ],
 )
 def test_a_file_that_pic_does_not_plan_is_not_reviewed(repo, name):
     repo.write(f"deploy/{name}", "a: 1")
@@ -49,6 +59,46 @@ def test_documentation_tools_and_workloads_are_irrelevant(repo, name, content):
     repo.write(f"deploy/{name}", content)
 
     assert repo.diff(GATE).out.endswith("No changes.\n")
+
+
+def test_documentation_counts_if_a_kustomization_names_it(repo):
+    repo.write("deploy/kustomization.yaml", "patches: [{path: ./notes.md}]")
+    repo.commit()
+    repo.write("deploy/notes.md", "- {op: remove, path: /metadata/annotations}")
+
+    assert unreviewed(repo) == ["notes.md"]
+
+
+def test_a_host_that_is_called_image_is_no_image(repo):
+    for host in ("a.example.com", "b.example.com"):
+        repo.commit()
+        repo.write("deploy/notes.yaml", release({"hosts": {"image": host}}))
+
+    assert unreviewed(repo) == ["notes"]
+
+
+def test_a_link_is_changed_if_its_file_in_the_repository_is(repo):
+    repo.write("other/wiki.yaml", ingress("wiki", sso="true"))
+    (repo.root / "deploy/wiki.yaml").symlink_to("../other/wiki.yaml")
+    repo.commit()
+    assert repo.diff(GATE).code == 0
+
+    repo.write("other/wiki.yaml", ingress("wiki"))
+    assert "link" in repo.error()
+
+
+def test_with_settings_that_pic_cannot_use_no_ingress_is_reviewed(repo):
+    own = release({}, "pic", chart="pic")
+    own["spec"]["valuesFrom"] = [{"kind": "Secret", "name": "values"}]
+    repo.write("deploy/pic.yaml", own)
+    repo.commit()
+    assert repo.diff(GATE).code == 0
+    wiki = ingress("wiki")
+    wiki["spec"]["ingressClassName"] = "public"
+    repo.write("deploy/wiki.yaml", wiki)
+
+    assert unreviewed(repo) == ["wiki"]
+    assert "valuesFrom" in repo.report()["caveat"]
 
 
 def test_a_workload_counts_if_kustomize_copies_from_it(repo):

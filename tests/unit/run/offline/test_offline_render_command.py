@@ -92,6 +92,14 @@ def test_a_command_that_succeeds_answers_for_files_but_not_for_objects_that_it_l
     assert unreviewed(repo, render()) == ["input", "wiki"]
 
 
+def test_a_similar_name_in_the_output_does_not_stand_for_a_route(repo):
+    repo.write("deploy/web.yaml", thing("apps/v1", "Deployment", "apps/web"))
+    for name in ("log", "web"):
+        repo.write(f"deploy/other/{name}.yaml", ingress(name))
+
+    assert unreviewed(repo, render()) == ["log", "web"]
+
+
 def test_a_quoted_patch_of_a_secret_loses_its_values(repo):
     said = repo.error(render("echo 'bad kind: Secret stringData: {a: hunter2}' >&2"))
 
