@@ -1,6 +1,9 @@
 """Says why a run failed. Apart from `common`, so that `pic --help` loads no planning."""
 
 import argparse
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from pic.core import logs
 from pic.core.errors import FailedError, PicError
@@ -23,6 +26,22 @@ def message_of(error: PicError, options: argparse.Namespace) -> str:
     if not getattr(options, "log_only", False):
         return str(error)
     return error.summary if isinstance(error, LoggedError) else " ".join(str(error).split())
+
+
+@contextmanager
+def quiet_memory_errors() -> Iterator[None]:
+    """Keep Python from printing a traceback for each generator that it has no memory to close."""
+    before = sys.unraisablehook
+
+    def report(unraisable: "sys.UnraisableHookArgs") -> None:
+        if unraisable.exc_type is not MemoryError:
+            before(unraisable)
+
+    sys.unraisablehook = report
+    try:
+        yield
+    finally:
+        sys.unraisablehook = before
 
 
 def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str = "") -> None:

@@ -213,7 +213,7 @@ def main(
         environment = os.environ
     if naming.invoked() != naming.FIRST:
         environment = {**environment, wording.PROGRAM_VARIABLE: naming.invoked()}
-    with wording.using(wording.Renderer(program=naming.invoked())):
+    with wording.using(wording.Renderer(program=naming.invoked())), exits.quiet_memory_errors():
         return _parse_and_run(words, environment)
 
 
@@ -292,7 +292,7 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     except MemoryError as error:
         # The frames hold what has filled the memory.
         traceback.clear_frames(error.__traceback__)
-        message = "pic has run out of memory. Give it more, or let it read fewer objects"
+        message = "out of memory. Give pic more memory, or let it read fewer objects"
         exits.fail(options, message, SettingsError.exit_code)
         return SettingsError.exit_code
     except KeyboardInterrupt:

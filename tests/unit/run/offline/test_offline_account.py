@@ -318,7 +318,14 @@ def test_the_settings_come_from_the_one_release_of_pic(repo):
 
 
 def test_memory_that_runs_out_is_an_error_with_its_cause(repo, monkeypatch):
+    def reading():
+        try:
+            yield
+        finally:
+            raise MemoryError
+
     def exhausted(*_):
+        next(reading())  # Python cannot close this, and pytest fails on its report of that.
         raise MemoryError
 
     monkeypatch.setattr("pic.snapshot.files.applied.overlay.lay_over", exhausted)
