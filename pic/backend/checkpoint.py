@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.backend import stores
-from pic.backend.state import STACK_TYPE
+from pic.backend.obstacles import STACK_TYPE, outputs_of
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, mapping
 from pic.settings.stack_file import PROJECT
@@ -77,6 +77,6 @@ def _outputs_in(head: str) -> Raw | None:
         return None
     try:
         first = mapping(json.JSONDecoder().raw_decode(head, start.end())[0], "resource")
-        return mapping(first.get("outputs"), "outputs") if first.get("type") == STACK_TYPE else None
+        return outputs_of(first) if first.get("type") == STACK_TYPE else None
     except ValueError:
         return None

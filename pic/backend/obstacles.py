@@ -17,7 +17,10 @@ from pic.model.names import BUCKET_TYPE, bucket_name
 from pic.model.plan import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 
 STACK_TYPE = "pulumi:pulumi:Stack"
-# What any release has exported. A name must stay here when pic no longer writes it.
+# Pulumi does not display an output whose name begins with two underscores.
+INTERNAL = "__internal"
+# What any release has exported, by itself or inside `INTERNAL`. A name must stay here when pic no
+# longer writes it.
 OUTPUTS = frozenset(
     {
         "deepRead",
@@ -94,12 +97,19 @@ class Obstacles:
             raise EngineError(": ".join(damaged(stack, self.damage)))
 
 
+def outputs_of(stack: Raw) -> Raw:
+    """Return the outputs of a stack's entry in a state, with the internal ones among the others."""
+    outputs = dict(mapping(stack.get("outputs"), "outputs"))
+    outputs.update(mapping(outputs.pop(INTERNAL, None), INTERNAL))
+    return outputs
+
+
 def of(entries: Sequence[Raw]) -> Obstacles:
     """Return the obstacles among the resources of a state."""
     stack = next((it for it in entries if it.get("type") == STACK_TYPE), {})
     return Obstacles(
         tuple(sorted(set(_foreign(entries)))),
-        tuple(sorted(mapping(stack.get("outputs"), "outputs").keys() - OUTPUTS)),
+        tuple(sorted(outputs_of(stack).keys() - OUTPUTS)),
         next(_damage(entries), ""),
     )
 

@@ -158,7 +158,7 @@ def read(export: Raw) -> StackState:
     urns = [text(entry.get("urn")) for entry in own if entry.get("type") == BUCKET_TYPE]
     return StackState(
         resources,
-        mapping(stack.get("outputs") or {}, "outputs"),
+        obstacles.outputs_of(stack),
         records,
         buckets={urn.rpartition("-")[2]: urn for urn in urns},
         contexts=frozenset(_contexts(listed)),

@@ -38,6 +38,7 @@ from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import markers
+from pic.report import hosts_output
 from pic.run import pending_deletions, stack_config
 from pic.run.run_context import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig
@@ -193,7 +194,9 @@ def _for_operation(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mappin
         kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}
         return whole, {stack_outputs.DIGEST: "", **kept}
     if pulumi.runtime.is_dry_run():
-        return whole, {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
+        # Even in a first preview, no list of hosts stands between the plan and the question.
+        kept = {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
+        return whole, {hosts_output.NAME: None, **kept}
     return begun(final, checks.warn), {}
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend import checkpoint, stores
+from pic.backend import checkpoint, obstacles, stores
 from pic.backend.history import prune
 from pic.backend.location import backend_url
 from pic.planning.explain.past import HostHistory
@@ -117,7 +117,7 @@ def the_state_is_read_as_the_engine_exports_it(stage, backend):
     exported = json.loads(stage.workspace.pulumi("stack", "export"))
     outputs = json.loads(stage.workspace.pulumi("stack", "output", "--json"))
     assert checkpoint.export(content) == {"deployment": exported["deployment"]}
-    assert checkpoint.outputs(content) == outputs
+    assert checkpoint.outputs(content) == obstacles.outputs_of({"outputs": outputs})
 
 
 def a_lock_holds_until_its_run_is_killed(stage, holder):

@@ -3,6 +3,7 @@
 import json
 import secrets
 
+from pic.backend import checkpoint
 from pic.engine.declare.stack_resources import preview_stops
 from pic.planning.sources.annotations import PREFIX
 from pic.report.plans.engine_plan import PLANNED
@@ -18,9 +19,7 @@ pulumi.export("read", pulumi.StackReference("organization/pic/{}").require_outpu
 
 
 def outputs(stage):
-    return json.loads(stage.state_file.read_text())["checkpoint"]["latest"]["resources"][0][
-        "outputs"
-    ]
+    return checkpoint.outputs(stage.state_file.read_bytes())
 
 
 def accesses(stage):

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
+from pic.backend import obstacles
 from pic.engine.declare import scope
 from pic.engine.prepare import last_run
 from tests.engine.stage import Object, Stage, open_stage
@@ -117,7 +118,7 @@ def deploy(stage: Stage, *flags: str) -> tuple[bool, Object]:
     live = {word: declared(it) for word, it in by_word(stage).items()}
     text = json.dumps({"state": state, "live": live, "changed": answer.changed})
     text = text.replace(stage.name, "stack").replace(stage.stack_id, "id")
-    return last_run.SINCE in stack["outputs"], json.loads(IDS.sub("id", text))
+    return last_run.SINCE in obstacles.outputs_of(stack), json.loads(IDS.sub("id", text))
 
 
 @pytest.fixture

@@ -14,6 +14,7 @@ from google.protobuf.json_format import MessageToDict
 from pulumi.runtime import config, mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
+from pic.backend.obstacles import outputs_of
 from pic.model.names import BUCKET_TYPE
 from pic.report.plans import engine_plan
 
@@ -107,7 +108,9 @@ class _Monitor(mocks.MockMonitor):
         )
 
     def RegisterResourceOutputs(self, request: Any) -> Any:  # noqa: N802 - the name in the protocol
-        self.result.outputs.update(MessageToDict(request.outputs))
+        exported = MessageToDict(request.outputs)
+        self.result.exported.extend(exported)
+        self.result.outputs.update(outputs_of({"outputs": exported}))
         return empty_pb2.Empty()
 
     def RegisterResourceHook(self, request: Any) -> Any:  # noqa: N802 - the name in the protocol
@@ -122,12 +125,14 @@ class ProgramRun:
     Attributes:
         register: The ConfigMaps of the register. They are in no other list.
         order: The names of everything that was registered, as it was registered.
+        outputs: As the next run reads them. `exported` has the names that the engine has got.
     """
 
     resources: list[dict[str, Any]] = field(default_factory=list)
     register: list[dict[str, Any]] = field(default_factory=list)
     order: list[str] = field(default_factory=list, compare=False)
     outputs: dict[str, Any] = field(default_factory=dict)
+    exported: list[str] = field(default_factory=list, compare=False)
     hooks: list[str] = field(default_factory=list)
     log: list[tuple[str, str]] = field(default_factory=list)
     plans: list[tuple[str, str]] = field(default_factory=list)

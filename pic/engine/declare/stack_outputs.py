@@ -8,6 +8,7 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 
 import pulumi
 
+from pic.backend import obstacles
 from pic.engine.declare import scope
 from pic.engine.prepare import last_run, state_memory, unread_register
 from pic.planning.changes import Changes
@@ -18,27 +19,17 @@ from pic.run.run_context import RunContext
 Export = Callable[[Mapping[str, object]], None]
 
 DIGEST = state_memory.DIGEST
+_COUNT = "resources"
 # They change with every plan, and tell a reader of a preview nothing new. For one changed host,
-# the engine would print all of them.
-BOOKKEEPING = frozenset(
-    {
-        DIGEST,
-        "deployed",
-        "told",
-        hosts_output.NAME,
-        fingerprint.DEEP_READ,
-        last_run.SERIALS,
-        scope.MEANS,
-        last_run.SINCE,
-    }
-)
+# the engine would print all of `hosts`.
+BOOKKEEPING = obstacles.OUTPUTS - {_COUNT}
 
 
 def of(context: RunContext) -> dict[str, object]:
     """Return the outputs of a run."""
     plan = context.plan
     outputs: dict[str, object] = {
-        "resources": None if context.lacks_hosts else len(plan.resources),
+        _COUNT: None if context.lacks_hosts else len(plan.resources),
         **fingerprint.deployment(context),
     }
     if scope.is_large(context):
@@ -77,10 +68,22 @@ def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, o
     return {hosts_output.NAME: entries}
 
 
-def export(outputs: Mapping[str, object]) -> None:
-    """Set outputs. The engine gets their last values when the program ends."""
-    for name, value in outputs.items():
-        pulumi.export(name, value)
+def exporter() -> Export:
+    """Return a function that sets outputs. The engine gets their last values at the program's end.
+
+    All that only pic reads goes into one output, which Pulumi does not display.
+    """
+    internal: dict[str, object] = {}
+
+    def export(outputs: Mapping[str, object]) -> None:
+        for name, value in outputs.items():
+            if name in (hosts_output.NAME, _COUNT):
+                pulumi.export(name, value)
+            else:
+                internal[name] = value
+        pulumi.export(obstacles.INTERNAL, internal)
+
+    return export
 
 
 def written(changes: Changes) -> frozenset[str]:
@@ -88,9 +91,7 @@ def written(changes: Changes) -> frozenset[str]:
     return frozenset(resource.host for resource in changes.written)
 
 
-async def vouching(
-    registering: Awaitable[frozenset[str]], export: Export = export
-) -> frozenset[str]:
+async def vouching(registering: Awaitable[frozenset[str]], export: Export) -> frozenset[str]:
     """Return the names that fail to register, and withdraw the digest unless all succeed.
 
     Only the digest tells the next run of a failure that leaves everything looking as planned: an

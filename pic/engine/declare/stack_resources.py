@@ -60,7 +60,7 @@ class Checks:
         may_skip: Whether the engine may answer a step that it skips like one that it has done.
             The run then stores no digest, and confirms no host.
         is_refresh: Whether it skips all steps.
-        export: Takes the outputs; a later value replaces an earlier one.
+        export: Takes the outputs; a later value replaces an earlier one. `declare` sets its own.
         place: Where in the stack the resources go.
         warn: Takes each warning, like `info` each other message.
         fail: Ends the program with an error, after all of its hosts are written.
@@ -71,7 +71,7 @@ class Checks:
     notes_failures: bool = False
     may_skip: bool = False
     is_refresh: bool = False
-    export: stack_outputs.Export = field(default=stack_outputs.export)
+    export: stack_outputs.Export = lambda _: None
     place: ResourcePlace = STACK
     warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
     info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
@@ -179,6 +179,7 @@ def declare(
     batches = guarded(
         engine_pass, only.declared if only else scope.declarations(context), hooks, checks
     )
+    checks = replace(checks, export=stack_outputs.exporter())
     # The SDK awaits this coroutine before it waits for the remaining outputs.
     pulumi.run(partial(register, engine_pass, batches, hooks, checks))
     hosts = stack_outputs.hosts(context, () if pulumi.runtime.is_dry_run() else None)
@@ -359,9 +360,8 @@ def _order(batches: Sequence[Batch], context: RunContext) -> Order:
 
 async def _warn(context: RunContext, hooks: Hooks, checks: Checks) -> None:
     """Post new warnings as Events. A failure does not fail the run."""
-    if unposted := await hooks.warn(
-        event_texts.unreported(context.warnings, context.reported_warnings)
-    ):
+    unreported = event_texts.unreported(context.warnings, context.reported_warnings)
+    if unposted := await hooks.warn(unreported, context.snapshot.now):
         checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
 
 

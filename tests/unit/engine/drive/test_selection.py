@@ -2,7 +2,6 @@
 
 import asyncio
 
-import pulumi
 import pytest
 
 from pic.core.errors import SettingsError
@@ -36,15 +35,14 @@ def test_a_variable_that_skips_steps_is_refused_by_name(name: str) -> None:
 
 
 @pytest.mark.parametrize(("failed", "outputs"), [((), {}), (("a.example.com",), {"digest": ""})])
-def test_any_failure_withdraws_the_digest(monkeypatch, failed, outputs) -> None:
+def test_any_failure_withdraws_the_digest(failed, outputs) -> None:
     exported = {}
-    monkeypatch.setattr(pulumi, "export", exported.__setitem__)
 
     async def registering() -> frozenset[str]:
         return frozenset(failed)
 
     loop = asyncio.new_event_loop()
-    loop.run_until_complete(stack_outputs.vouching(registering()))
+    loop.run_until_complete(stack_outputs.vouching(registering(), exported.update))
     loop.close()
 
     assert exported == outputs
