@@ -1,5 +1,6 @@
 """Creates Kubernetes Events for Ingresses, so that `kubectl describe` shows what pic did."""
 
+import re
 import uuid
 from datetime import UTC, datetime
 
@@ -29,10 +30,11 @@ def post(transport: Transport, subject: Owner, level: Level, reason: str, messag
     _create(transport, subject, _body(level, reason, message), uuid.uuid4().hex[:16])
 
 
-def warn(transport: Transport, warning: EventText) -> None:
+def warn(transport: Transport, warning: EventText, since: str = "") -> None:
     """Create the Event for a warning, unless the API server still has it.
 
     The name of the Event derives from its text, so a second creation is a conflict, not a copy.
+    With `since`, the time at which the warning appeared, one that has ended and returned is new.
 
     Raises:
         StatusError: The API server answered with an error status other than a conflict.
@@ -40,7 +42,7 @@ def warn(transport: Transport, warning: EventText) -> None:
     """
     body = _body(Level.WARNING, warning.reason, warning.message)
     try:
-        _create(transport, warning.ingress, body, warning.digest)
+        _create(transport, warning.ingress, body, warning.digest + re.sub(r"\D", "", since))
     except StatusError as error:
         if error.status != CONFLICT:
             raise

@@ -7,12 +7,15 @@ from typing import Any
 
 import pytest
 
-from pic.cluster import listing
+from pic.cluster import events, listing
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine.declare import stack_resources
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
+from pic.model.ingress import Owner
+from pic.report.event_texts import EventText
 from pic.run import run_context, stack_config
+from pic.settings.parse import Settings
 from tests.support import driving, engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.engine import ProgramRun
@@ -35,9 +38,9 @@ def test_a_warning_is_posted_for_its_ingress_and_stored_in_the_outputs(
 
     [event] = posted(api)
     suffix = registered.outputs["told"][0]
-    assert (len(registered.outputs["told"]), event["metadata"], event["type"], event["reason"]) == (
+    assert event["metadata"]["name"].startswith(f"odd.{suffix}")
+    assert (len(registered.outputs["told"]), event["type"], event["reason"]) == (
         1,
-        {"name": f"odd.{suffix}", "namespace": "prod"},
         "Warning",
         "EmptyHost",
     )
@@ -109,3 +112,36 @@ def test_a_large_deployment_posts_warnings_but_no_events_for_its_hosts(
 
     assert [event["reason"] for event in posted(api)] == ["EmptyHost"]
     assert registered.error is None
+
+
+def test_a_plain_run_posts_only_what_its_last_deployment_has_not(api, run, state_engine) -> None:
+    fill_cluster(api, [ingress("odd", "")])
+    state_engine.stored = run().outputs
+    run()
+    assert len(posted(api)) == 1
+
+    state_engine.stored = {"told": []}
+    run()
+
+    assert len(posted(api)) == 2
+
+
+def test_a_warning_that_returns_is_no_conflict_with_its_old_event(api: Api, tmp_path: Path) -> None:
+    environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
+    transport = listing.connect(Settings(), environment)
+    warning = EventText(Owner("prod", "web", "uid"), "Held", "it would become public")
+
+    for since in ("2026-01-01T10:00:00Z", "2026-01-01T10:00:00Z", "2026-01-01T10:24:00Z"):
+        events.warn(transport, warning, since)
+
+    first, second_pass, returned = (it["metadata"]["name"] for it in posted(api))
+    assert first == second_pass != returned
+
+
+def test_pulumi_displays_only_the_hosts_and_their_number(api: Api, run: RunProgram) -> None:
+    fill_cluster(api, [ingress("web", "app.example.com"), ingress("odd", "")])
+
+    registered = run()
+
+    assert sorted(registered.exported) == ["__internal", "hosts", "resources"]
+    assert {"digest", "deployed", "told"} <= registered.outputs.keys()

@@ -130,13 +130,13 @@ class Hooks:
         """Set the context of the run, before the first resource is declared."""
         self._context = context
 
-    async def warn(self, warnings: Sequence[EventText]) -> int:
-        """Post warnings as Events, and return how many could not be posted in time."""
+    async def warn(self, warnings: Sequence[EventText], since: str) -> int:
+        """Post warnings as `events.warn` does, and return how many could not be posted in time."""
         context = self._context
         if context is None:
             return len(warnings)
         jobs = (
-            self._run_in_thread(partial(events.warn, context.transport, warning))
+            self._run_in_thread(partial(events.warn, context.transport, warning, since))
             for warning in warnings
         )
         results = await asyncio.gather(*jobs, return_exceptions=True)

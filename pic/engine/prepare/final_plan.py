@@ -164,8 +164,7 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
         context = unread_register.without_inferred(context, state)
     context = kept_resources.withhold(context, state, refreshes=mode is RunMode.PULUMI)
     context = forced_updates.with_repairs(context, state)
-    if mode is not RunMode.PULUMI:
-        context = replace(context, reported_warnings=last_run.reported_warnings(state.outputs))
+    context = replace(context, reported_warnings=last_run.reported_warnings(state.outputs))
     return _with_untracked(context, state, mode)
 
 
