@@ -181,7 +181,7 @@ pic-up-$[[ inputs.stack ]]:
     - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* up\b/ || $PIC_JOB == "up") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       changes: ["$[[ inputs.manifests ]]", "$[[ inputs.manifests ]]/**/*", "$[[ inputs.changes ]]", "stacks/**/*"]
-    # To let refused changes through, set the variable PIC_ACKNOWLEDGE and run a pipeline by hand.
+    # To let refused changes through, set the project's CI/CD variable PIC_ACKNOWLEDGE and run a pipeline by hand.
     - if: $CI_PIPELINE_SOURCE == "web" && $PIC_ACKNOWLEDGE && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   # One run at a time: a second one waits.
   resource_group: pic-up-$[[ inputs.stack ]]
@@ -195,7 +195,9 @@ pic-up-$[[ inputs.stack ]]:
     when: always
     access: developer
     expire_in: 2 weeks
-    paths: [report.json]
+    paths: [report.json, pic-summary.md]
+    # The page of the pipeline lists each refused host as a failed test.
+    reports: {junit: pic-refused.xml}
 
 # Raises an alarm if deployed objects were changed by hand. Exit code 7 fails the pipeline, and GitLab
 # notifies the owner of the schedule.

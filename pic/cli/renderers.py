@@ -46,9 +46,9 @@ class Schedule(Renderer):
 
 
 class GitLabSchedule(Schedule):
-    """The same on GitLab, where a manual start takes variables."""
+    """The same on GitLab, where a project may forbid the variables of a single pipeline."""
 
-    place = "variable PIC_ACKNOWLEDGE"
+    place = "project's CI/CD variable PIC_ACKNOWLEDGE"
 
 
 def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[Renderer]:

@@ -8,7 +8,7 @@ name: pic snapshot
 on:
   # Add no other trigger: pic-preview.yml downloads the file of a scheduled run.
   schedule:
-    - cron: "17,47 * * * *"
+    - cron: "17 * * * *"
 
 permissions: {}
 

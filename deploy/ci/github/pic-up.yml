@@ -6,7 +6,7 @@ name: pic up
 
 on:
   schedule:
-    - cron: "7,37 * * * *"
+    - cron: "7 * * * *"
   push:
     branches: [main]
     paths: ["deploy/**", "stacks/**"]

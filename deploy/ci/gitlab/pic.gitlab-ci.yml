@@ -19,5 +19,6 @@ include:
   - local: .gitlab/pic/templates/pic.yml
     inputs:
       stack: "prod"
+      stage: deploy # one of the stages of your project
       manifests: deploy
       namespace: default # of the objects that name none

@@ -1,5 +1,6 @@
 # Shows what a merge request would expose. See pic help review-a-pull-request.
 .pic-review-__NAME__:
+  stage: __STAGE__ # One of the stages of your project.
   image: python:3.12.12-bookworm
   inherit: {default: [tags]}
   needs: []

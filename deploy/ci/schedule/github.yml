@@ -3,7 +3,7 @@
 name: pic schedule __NAME__
 on:
   schedule:
-    - cron: "7,37 * * * *"
+    - cron: "7 * * * *" # About 720 jobs a month, which count against your CI minutes.
   workflow_dispatch:
     inputs:
       acknowledge:
@@ -23,8 +23,9 @@ jobs:
         with: {pulumi-version: 3.274.1}
       - run: |
           python3 -I -m venv .venv
-          .venv/bin/python -m pip install -q --no-compile -r requirements.txt
-          .venv/bin/python -m pip install -q --no-deps --require-hashes -r __BACKENDS__
+          grep -i '^[^#]*pangolin.ingress.controller' requirements.txt | .venv/bin/python -m pip install -q --no-deps -r /dev/stdin
+          .venv/bin/python -m pip install -q --no-compile --require-hashes -r __FILES__/requirements.txt
+          .venv/bin/python -m pip install -q --no-deps --require-hashes -r __FILES__/deploy/backends.txt
       - run: exec .venv/bin/python -m pic.cli.schedule __FLAGS__
         env:
           PIC_ACKNOWLEDGE: ${{ inputs.acknowledge }}

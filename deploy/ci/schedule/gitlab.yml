@@ -1,15 +1,15 @@
 # Exposes what the Ingresses in the cluster ask for. See pic help run-on-a-schedule.
 # This job applies no manifests. Something else must do that, such as Flux, Argo CD or kubectl.
-# It needs a pipeline schedule called "pic up", and these protected variables:
+# It needs an hourly pipeline schedule called "pic up", and these protected variables:
 # __SECRETS__
 pic-up-__NAME__:
-  stage: deploy
+  stage: __STAGE__ # One of the stages of your project.
   image: {name: "pulumi/pulumi-python-3.12:3.274.1", entrypoint: [""]}
   inherit: {default: [tags]} # The runner must reach the cluster and Pangolin.
   dependencies: []
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* up\b/ || $PIC_JOB == "up") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-    # To approve a held change, run a pipeline by hand, with its digest in the variable PIC_ACKNOWLEDGE.
+    # To approve a held change, put its digest into the project's CI/CD variable PIC_ACKNOWLEDGE, and run a pipeline.
     - if: $CI_PIPELINE_SOURCE == "web" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   resource_group: pic-up-__NAME__
   interruptible: false
@@ -17,6 +17,13 @@ pic-up-__NAME__:
   environment: {name: __ENVIRONMENT__}
   script:
     - python3 -I -m venv .venv
-    - .venv/bin/python -m pip install -q --no-compile -r requirements.txt
-    - .venv/bin/python -m pip install -q --no-deps --require-hashes -r __BACKENDS__
+    - grep -i '^[^#]*pangolin.ingress.controller' requirements.txt | .venv/bin/python -m pip install -q --no-deps -r /dev/stdin
+    - .venv/bin/python -m pip install -q --no-compile --require-hashes -r __FILES__/requirements.txt
+    - .venv/bin/python -m pip install -q --no-deps --require-hashes -r __FILES__/deploy/backends.txt
     - .venv/bin/python -m pic.cli.schedule __FLAGS__
+  artifacts: # The page of the pipeline lists each refused host as a failed test.
+    when: always
+    access: developer
+    expire_in: 2 weeks
+    paths: [pic-summary.md]
+    reports: {junit: pic-refused.xml}

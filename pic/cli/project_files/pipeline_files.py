@@ -11,10 +11,11 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from pic.cli import shipped
+from pic.cli.project_files import gitlab_stages
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 
-_WORKFLOWS, _PIPELINE, _MAIN = ".github/workflows", "pic.gitlab-ci.yml", ".gitlab-ci.yml"
+_WORKFLOWS, _PIPELINE, _MAIN = ".github/workflows", "pic.gitlab-ci.yml", gitlab_stages.MAIN
 _SCRIPTS = ("deploy/ci/install.sh", "deploy/ci/job.py", "deploy/backends.txt")
 # The folder of the copy, and its files.
 _COPIES = {
@@ -91,7 +92,8 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     is_new = not all(os.path.lexists(root / path) for path in files)
     for path, text in files.items():
         grouped = re.sub(r"(group: pic-\w+)-prod", rf"\1-{name}", text)
-        yield create(root, path, re.sub(r'( +)stack: "prod"', inputs, grouped))
+        staged = grouped.replace("stage: deploy", f"stage: {gitlab_stages.choose(root, 'deploy')}")
+        yield create(root, path, re.sub(r'( +)stack: "prod"', inputs, staged))
     if forge == "gitlab":
         yield from include(root, next(iter(files)))
     if is_new:
@@ -200,7 +202,8 @@ def include(root: Path, file: str, *, may_append: bool = False) -> Iterator[str]
             yield (
                 f"First give your own jobs there the rules of {wording.command('help')} pipelines."
                 " Without rules, a merge request that pic reviews can be merged although they"
-                " fail, and each schedule of pic runs them too"
+                " fail, and each schedule of pic runs them too. If your stages come from another"
+                f" repository, name one of them as the stage in {file}"
             )
 
 
@@ -241,5 +244,7 @@ def create(root: Path, name: str, content: str | bytes) -> str:
     if os.path.lexists(path):
         return f"kept {name}, which exists already"
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_bytes(content.encode() if isinstance(content, str) else content)
+    data = content.encode() if isinstance(content, str) else content
+    path.touch(0o777 if data.startswith(b"#!") else 0o666, exist_ok=False)
+    path.write_bytes(data)
     return f"wrote {name}"

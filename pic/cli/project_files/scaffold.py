@@ -6,8 +6,8 @@ from pathlib import Path
 
 from pic.cli import shipped
 from pic.cli.project_files import environment_folder, requirements, wheel
+from pic.cli.project_files.pipeline_files import create, explained_errors
 from pic.core import wording
-from pic.core.errors import SettingsError
 from pic.core.origin import origin
 
 PROJECT_FILE = "Pulumi.yaml"
@@ -29,7 +29,7 @@ def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
         SettingsError: A file cannot be written.
     """
     choose = requirements.source_for_job if for_job else requirements.source_of
-    try:
+    with explained_errors():
         source = choose(origin())
         if not (root / PROJECT_FILE).exists():
             yield from _project(root, source)
@@ -37,19 +37,13 @@ def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
             yield from _requirements(root, source)
             yield from _environment(root)
-    except OSError as error:
-        problem = (
-            f"{error.filename}: {error.strerror}. Correct that, and run {wording.for_stack('init')}"
-            " again"
-        )
-        raise SettingsError([problem]) from error
 
 
 def _project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
-    yield _create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
+    yield create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
     yield from _requirements(root, source)
     for name in _COPIED:
-        yield _create(root, name, (shipped.ROOT / name).read_bytes())
+        yield create(root, name, (shipped.ROOT / name).read_bytes())
     yield from environment_folder.create(root)
 
 
@@ -81,18 +75,8 @@ def _requirements(root: Path, source: requirements.PackageSource) -> Iterator[st
             yield problem
         return
     if source.is_wheel:
-        yield _create(root, source.line.removeprefix("./"), wheel.packed())
+        yield create(root, source.line.removeprefix("./"), wheel.packed())
     text = requirements.text(root, source, requirements.installed_versions())
-    yield _create(root, requirements.FILE, text.encode())
+    yield create(root, requirements.FILE, text.encode())
     if source.caveat:
         yield source.caveat
-
-
-def _create(root: Path, name: str, content: bytes) -> str:
-    path = root / name
-    if os.path.lexists(path):
-        return f"kept {name}, which exists already"
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.touch(0o777 if content.startswith(b"#!") else 0o666, exist_ok=False)
-    path.write_bytes(content)
-    return f"wrote {name}"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pic.backend import location, stores
 from pic.cli import shipped
-from pic.cli.project_files import flux, pipeline_files, requirements, wheel
+from pic.cli.project_files import flux, gitlab_stages, pipeline_files, requirements, wheel
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 from pic.settings import project_file
@@ -44,7 +44,7 @@ def review(root: Path, stack: str, forge: str) -> Iterator[str]:
             values["PIC"], lines = _provide_pic(root)
             entry = flux.entry(root)
             yield from lines
-        text = _filled(forge, REVIEW, NAME=name, **values)
+        text = _filled(forge, REVIEW, NAME=name, STAGE=gitlab_stages.choose(root, "test"), **values)
         text = flux.with_flate(text, forge, entry) if entry else text
         yield from _write(root, name, forge, REVIEW, text)
     if entry:
@@ -107,8 +107,9 @@ def schedule(
     with pipeline_files.explained_errors():
         is_second = _is_second(root, name, forge)
         scope = f"pic-{name}-write" if is_second else "pic-write"
-        text = _filled(forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope)
-        text = _with_backend_packages(text, root, backend)
+        stage = gitlab_stages.choose(root, "deploy")
+        text = _filled(forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope, STAGE=stage)
+        text = _with_packages(text, root, backend)
         if forge == "github":
             ending = pipeline_files.ending(name) if is_second else ""
             text, todo = _with_github_secrets(text, secrets, ending)
@@ -161,19 +162,22 @@ def _is_second(root: Path, name: str, forge: str) -> bool:
     return pipeline_files.is_second(root, name, forge)
 
 
-def _with_backend_packages(text: str, root: Path, backend: str) -> str:
-    """Keep the line for the packages that delete old history only where pic uses them."""
+def _with_packages(text: str, root: Path, backend: str) -> str:
+    """Keep only the lines that install what this project needs."""
     if not backend.startswith(("s3://", "postgres://")):
-        return re.sub(r".*__BACKENDS__\n", "", text)
-    is_clone = (root / "pic/__main__.py").exists()
-    folder = "." if is_clone else ".venv/lib/*/site-packages/pic_files"
-    return text.replace("__BACKENDS__", f"{folder}/deploy/backends.txt")
+        # With those packages, pic deletes old history.
+        text = re.sub(r".*/backends.txt\n", "", text)
+    if (root / "pic/__main__.py").exists():
+        # A clone needs no package of pic, and has the lock files itself.
+        return re.sub(r".*/dev/stdin\n|__FILES__/", "", text)
+    return text.replace("__FILES__", ".venv/lib/*/site-packages/pic_files")
 
 
 def _with_github_secrets(text: str, secrets: list[str], ending: str) -> tuple[str, str]:
     names = ["KUBECONFIG_WRITE", *secrets]
     lines = [f"{it}: ${{{{ secrets.{it}{ending} }}}}" for it in names]
-    todo = f"Store the secrets {', '.join(it + ending for it in names)}. Then commit and push"
+    stored = ", ".join(it + ending for it in names)
+    todo = f"Store the secrets {stored} in the environment pic-write. Then commit and push"
     return text.replace("# __SECRETS__", "\n          ".join(lines)), todo
 
 
@@ -181,7 +185,7 @@ def _with_gitlab_variables(text: str, secrets: list[str], scope: str) -> tuple[s
     names = ", ".join(["KUBECONFIG (type File)", *secrets])
     todo = (
         f"Store the protected variables {names} for the environment {scope}. Then commit, push,"
-        ' and create a pipeline schedule with the description "pic up"'
+        ' and create an hourly pipeline schedule with the description "pic up"'
     )
     return text.replace("__SECRETS__", names), todo
 

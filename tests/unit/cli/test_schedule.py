@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from pic.cli import schedule
+from pic.cli.deploy import job_summary
 from pic.cluster.stored_state import LARGEST
 from tests.support.api import Answer, fill_cluster, ingress, kubeconfig, live_object
 from tests.support.fakes import ENVIRONMENT, FakeEngine
@@ -123,3 +124,53 @@ def test_a_held_change_is_approved_only_by_a_manual_start(api, root, engines, fo
     assert "--acknowledge" not in said
     assert says(said, "by hand", varying={digest: "<digest>"})
     assert schedule.run(["--stack=prod"], {**environment, "PIC_ACKNOWLEDGE": digest}) == 0
+
+
+def broken(name, host):
+    body = ingress(name, host)
+    body["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = "missing"
+    return body
+
+
+def test_github_gets_a_warning_for_each_refused_host_and_a_summary(api, root, engines, capsys):
+    hosts = [broken("a", "a.example.com"), broken("b", "b.example.com")]
+    fill_cluster(api, [*hosts, ingress("web", "app.example.com")])
+    engines(FakeEngine(root, None))
+    job = {"GITHUB_ACTIONS": "true", "GITHUB_STEP_SUMMARY": str(root / "summary.md")}
+
+    assert schedule.run(["--stack=prod"], {**ENVIRONMENT, "HOME": str(root), **job}) == 0
+
+    warnings = [it for it in capsys.readouterr().out.splitlines() if it.startswith("::warning::")]
+    assert [it.split(":")[4] for it in warnings] == ["a.example.com", "b.example.com"]
+    assert says(warnings, "missing")
+    assert says((root / "summary.md").read_text(), "a.example.com", "b.example.com")
+
+
+def test_gitlab_gets_a_failed_test_for_each_refused_host(api, root, engines, capsys):
+    fill_cluster(api, [broken("a", "a.example.com"), ingress("web", "app.example.com")])
+    engines(FakeEngine(root, None))
+
+    assert schedule.run(["--stack=prod"], {**ENVIRONMENT, "HOME": str(root), "GITLAB_CI": "1"}) == 0
+
+    report = (root / job_summary.GITLAB_TESTS).read_text()
+    assert re.findall(r' name="([^"]+)"><failure>', report) == ["a.example.com"]
+    assert "a.example.com" in (root / job_summary.GITLAB_SUMMARY).read_text()
+    assert "::warning" not in capsys.readouterr().out
+
+
+def test_the_summary_has_the_cause_of_a_failure(api, root, engines):
+    api.refuse("/apis/networking.k8s.io/v1/ingresses", 403, "forbidden")
+    engines(FakeEngine(root, None))
+    job = {"HOME": str(root), "GITHUB_STEP_SUMMARY": str(root / "summary.md")}
+
+    assert schedule.run(["--stack=prod"], {**ENVIRONMENT, **job}) == 5
+    assert "Failed: " in (root / "summary.md").read_text()
+
+
+def test_a_summary_that_cannot_be_written_leaves_the_exit_code(api, root, engines, capsys):
+    fill_cluster(api, [ingress("web", "app.example.com")])
+    engines(FakeEngine(root, None))
+    job = {"HOME": str(root), "GITHUB_STEP_SUMMARY": str(root)}
+
+    assert schedule.run(["--stack=prod"], {**ENVIRONMENT, **job}) == 0
+    assert "cannot write the summary" in capsys.readouterr().err

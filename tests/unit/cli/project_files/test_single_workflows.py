@@ -245,3 +245,20 @@ def test_init_says_how_to_run_pic_in_a_clone(api, capsys):
     main(["init"], {**ENVIRONMENT, "HOME": str(Path.cwd()), "PATH": ""})
 
     assert ".venv/bin/python -m pic" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("forge", KINDS)
+@pytest.mark.parametrize("is_clone", [False, True])
+def test_the_schedule_installs_all_but_pic_itself_with_hashes(forge, is_clone):
+    if is_clone:
+        Path("pic").mkdir()
+        Path("pic/__main__.py").touch()
+
+    schedule(forge, PULUMI_BACKEND_URL="s3://states")
+
+    text = files()[pipeline_files.single_path(forge, "schedule", "prod")]
+    installs = re.findall("pip install.*", text)
+    unchecked = [it for it in installs if "--require-hashes" not in it]
+    assert unchecked == ([] if is_clone else ["pip install -q --no-deps -r /dev/stdin"])
+    assert len(installs) == len(unchecked) + 2
+    assert ("pic_files" in text, "__" in text) == (not is_clone, False)
