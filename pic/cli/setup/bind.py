@@ -84,7 +84,7 @@ def bind_stack(  # noqa: PLR0913 - the last four are optional
     settings, _ = parse(known, environment)
     transport = listing.connect(settings, environment)
     if "targets" not in given:
-        overrides = {**overrides, **_target(given, settings, transport, ask)}
+        overrides = {**overrides, **_target(given, settings, transport, ask, is_asked=is_asked)}
         settings, _ = parse({**stored, **overrides}, environment)
     examine = partial(_review, file, environment, ask, has_site=_SITE in given)
     review = examine(settings)
@@ -154,7 +154,12 @@ def _review(
 
 
 def _target(
-    given: Mapping[str, object], settings: Settings, transport: Transport, ask: Ask
+    given: Mapping[str, object],
+    settings: Settings,
+    transport: Transport,
+    ask: Ask,
+    *,
+    is_asked: bool,
 ) -> Mapping[str, object]:
     if pihole := target.offer_pihole(settings, ask):
         return pihole
@@ -162,7 +167,10 @@ def _target(
     # The operator may have hosts of a stack that is bound already: moving them is a migration.
     if settings.cluster_id and has_operator:
         return {}
-    return target.offer(given, ask, has_operator=has_operator)
+    # A variable must not take a stack away from the operator that a flag or a script relies on.
+    if settings.tunnel_namespace or (not is_asked and tunnels.read(transport, settings)):
+        settings = replace(settings, pangolin_url="")
+    return target.offer(given, settings, ask, has_operator=has_operator)
 
 
 def write_stack_file(  # noqa: PLR0913 - the last five are optional
@@ -224,7 +232,8 @@ def write_stack_file(  # noqa: PLR0913 - the last five are optional
         f"wrote {file.display_path}",
         *(f"  {wording.setting(key)}: {it}" for key, it in values.items()),
     ]
-    lines += register.advice(chosen.get("registerNamespace", ""))
+    # The question has said that already.
+    lines += () if is_asked else register.advice(chosen.get("registerNamespace", ""))
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target()]

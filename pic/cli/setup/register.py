@@ -19,7 +19,8 @@ NAME = "register"
 # Every cluster has it, and who may write there controls the cluster anyway.
 DEFAULT = "kube-system"
 QUESTION = """pic records which namespace owns which host in ConfigMaps, called the register.
-Only the platform team should be able to write them.
+Only the platform team should be able to write them. pic's own roles for
+pipelines and pods need the namespace pic.
 Namespace for the register: """
 BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
 _DEPLOYING_ACCOUNTS = ("pic-up", "pic-watch")

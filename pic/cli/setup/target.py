@@ -44,11 +44,14 @@ def offer_pihole(settings: Settings, ask: Ask) -> dict[str, object]:
     return values
 
 
-def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[str, object]:
+def offer(
+    given: Mapping[str, object], defaults: Settings, ask: Ask, *, has_operator: bool
+) -> dict[str, object]:
     """Return the settings of the target that the user takes; none for the operator.
 
     Args:
         given: The settings that the stack file or a flag has; these are not asked for.
+        defaults: They have the values of PANGOLIN_URL and PANGOLIN_ORG.
         ask: Asks the user.
         has_operator: Whether the cluster has the CRDs of the operator.
     """
@@ -56,12 +59,25 @@ def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[
     if not url:
         if has_operator and not confirm(ask, API_QUESTION, default=True):
             return {}
-        question = (OR_OPERATOR if has_operator else NO_OPERATOR) + URL_QUESTION
-        url = setting(ask, question, "pangolinUrl", needed="" if has_operator else NEEDED)
+        if has_operator and not defaults.pangolin_url:
+            url = setting(ask, OR_OPERATOR + URL_QUESTION, "pangolinUrl")
+        else:
+            url = _answer(ask, NO_OPERATOR + URL_QUESTION, "pangolinUrl", defaults.pangolin_url)
     if not url:
         return {}
-    org = "" if "pangolinOrg" in given else setting(ask, ORG_QUESTION, "pangolinOrg", needed=NEEDED)
-    return {**PANGOLIN_API, "pangolinUrl": url, **({"pangolinOrg": org} if org else {})}
+    values: dict[str, object] = {**PANGOLIN_API, "pangolinUrl": url}
+    if "pangolinOrg" not in given and (
+        org := _answer(ask, ORG_QUESTION, "pangolinOrg", defaults.pangolin_org)
+    ):
+        values["pangolinOrg"] = org
+    return values
+
+
+def _answer(ask: Ask, question: str, key: str, default: str) -> str:
+    """Ask for a setting that the stack needs, and offer the default if there is one."""
+    if default:
+        return setting(ask, f"{question}[{default}] ", key) or default
+    return setting(ask, question, key, needed=NEEDED)
 
 
 def corrected(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str, object]:
@@ -86,7 +102,7 @@ def advice(settings: Settings) -> Iterator[str]:
             f"pic sends nothing to {wording.setting('pangolinUrl')} until"
             f" {wording.setting('targets')} has pangolin-api. See"
         )
-        yield f"  {wording.command('help')} migrating#from-the-operator-to-the-integration-api"
+        yield f"  {wording.command('help')} operator#from-the-operator-to-the-integration-api"
     if settings.pihole_url and not settings.capabilities.records:
         targets = ",".join([*settings.targets, "pihole"])
         yield f"To keep DNS records in the Pi-hole at {settings.pihole_url} too, run:"

@@ -168,3 +168,33 @@ def test_a_terminal_gets_lines_that_fit(init: Init, monkeypatch: pytest.MonkeyPa
     _, out = init(key="wrong.key")
 
     assert [it for it in out.splitlines() if len(it) > 80 and " " in it.strip()] == []
+
+
+@pytest.mark.parametrize("flags", [(), ("--tunnel-namespace", "pangolin")])
+@pytest.mark.usefixtures("api")
+def test_the_variables_are_the_defaults_unless_an_operator_is_named(
+    pangolin, tmp_path, capsys, flags
+):
+    variables = {"HOME": str(tmp_path), "PATH": "", "PANGOLIN_API_KEY": pangolin.key}
+
+    run_pic(capsys, "init", *flags, PANGOLIN_URL=pangolin.url, PANGOLIN_ORG=ORG, **variables)
+
+    settings = StackFile(tmp_path, "prod").settings()
+    found = [settings.get(it) for it in ("targets", "pangolinUrl", "pangolinOrg")]
+    assert found == ([None] * 3 if flags else [["pangolin-api"], pangolin.url, ORG])
+
+
+def test_a_user_who_accepts_each_default_gets_no_advice_against_one(api, pangolin, tmp_path):
+    environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config"), "PANGOLIN_ORG": ORG}
+    environment |= {"PANGOLIN_URL": pangolin.url, "PANGOLIN_API_KEY": pangolin.key}
+    questions = []
+
+    def press_enter(question):
+        questions.append(question)
+        return ""
+
+    result = bind.bind_stack(tmp_path, "prod", {}, environment, press_enter, is_asked=True)
+
+    assert result.is_ready
+    assert any(it.endswith(f"[{pangolin.url}] ") for it in questions)
+    assert "--register-namespace" not in result.text
