@@ -218,6 +218,9 @@ def main(
 
 
 def _parse_and_run(words: Sequence[str], environment: Mapping[str, str]) -> int:
+    if not words:
+        parser(words).print_help(sys.stderr)
+        return SettingsError.exit_code
     try:
         options = parser(words).parse_args(words)
     except UsageError as error:

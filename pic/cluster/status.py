@@ -207,7 +207,7 @@ def as_text(
     whole: bool = False,
     kept: Collection[str] = (),
 ) -> str:
-    """Return the rows as a table, followed by their counts.
+    """Return the rows as a table.
 
     Args:
         report: The report.
@@ -219,7 +219,7 @@ def as_text(
     if not report.rows:
         return none
     is_direct = any(row.is_direct for row in report.rows)
-    absent = ["OBJECT", "BINDING"] if is_direct else []
+    absent = ["OBJECT", "PHASE", "BINDING"] if is_direct else []
     if not is_direct and all(row.owners in ((), (row.namespace,)) for row in report.rows):
         absent.append("NAMESPACE")
     if not any(row.probe for row in report.rows):
@@ -242,7 +242,7 @@ def as_text(
         )
     is_unchecked = any(row.access and not row.is_direct for row in report.rows)
     caveat = _UNCHECKED if is_unchecked and not whole else ""
-    return "\n\n".join(filter(None, (table(cells, width), urls, caveat, counts_line(report))))
+    return "\n\n".join(filter(None, (table(cells, width), urls, caveat)))
 
 
 def _cells(row: StatusRow, *, whole: bool) -> dict[str, str]:

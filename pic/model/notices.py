@@ -161,6 +161,15 @@ class Ignored(StrEnum):
     NO_RECORDS = "NoRecordsRequested"
 
 
+# A source that is ignored for one of these may be meant for pic, and then gets a notice.
+NOT_SELECTED = (
+    Ignored.MISSPELT_CLASS,
+    Ignored.OTHER_CLASS,
+    Ignored.NO_CLASS,
+    Ignored.OTHER_GATEWAY,
+)
+
+
 @frozen
 class Stop:
     """The first rule that decided against something.
@@ -173,6 +182,11 @@ class Stop:
     reason: str = ""
     message: str = ""
     remedy: Remedy | None = field(default=None, compare=False, metadata={"restored": False})
+
+    @property
+    def name(self) -> str:
+        """What a text calls the reason. A wrong class or Gateway has the name of its notice."""
+        return Reason.OBJECT_IGNORED if self.reason in NOT_SELECTED else self.reason
 
 
 NO_STOP = Stop()

@@ -61,7 +61,7 @@ def way_out() -> str:
     see = wording.command("help")
     return (
         f"Instead, {use_the_api()} ({see} pangolin-api). If the stack has hosts already, see"
-        f" {see} migrating#from-the-operator-to-the-integration-api"
+        f" {see} operator#from-the-operator-to-the-integration-api"
     )
 
 

@@ -486,7 +486,8 @@ class Reason(StrEnum):
         " such as an IngressRoute or a TLSRoute, or if the class looks misspelt."
         " It is only a remark if the object may be meant"
         " for another stack, such as an Ingress of another class.",
-        "Write an Ingress or an HTTPRoute for the hosts, and move the annotations there. For a"
+        "Give an Ingress a class of pic:ingressClasses, and a route a Gateway of pic:gateways. For"
+        " another kind, write an Ingress or an HTTPRoute, and move the annotations there. For a"
         " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"
         " annotations, or set the annotation pangolin.ingress.k8s.io/enabled to false.",
     )

@@ -92,7 +92,7 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
         longest_unbroken=LONGEST_UNBROKEN,
         filters=list(_filters(columns, shown.rows)),
         sections=_sections(shown, review),
-        accounts=accounts.line(shown.sources, shown.absent),
+        accounts="" if review else accounts.left_out(shown.sources, shown.absent),
         happenings=_happenings(shown),
         horizon=history.horizon(shown.past) if shown.past else "",
         stories=[row.story for row in shown.rows],
@@ -109,7 +109,6 @@ def render_review(review: Review) -> str:
         sources=review.sources,
         footer=summary.footer(review),
         unread=review.changes.unread,
-        absent=review.dns_only,
     )
     return render(shown, review)
 

@@ -149,4 +149,5 @@ def _wait(context: RunContext, options: argparse.Namespace) -> None:
         for row in report.rows:
             if row.readiness is not ReadyState.READY:
                 logs.log(logs.ERROR, "host not ready", host=hosts[row.key], text=row.message)
-    raise exits.LoggedError(f"{summary}:\n{status.as_text(report)}", summary)
+    table = f"{status.as_text(report)}\n\n{status.counts_line(report)}"
+    raise exits.LoggedError(f"{summary}:\n{table}", summary)

@@ -284,7 +284,7 @@ def _pages(explanations: Sequence[Explanation]) -> list[str]:
         reason
         for it in explanations
         for reason in (
-            it.stop.reason,
+            it.stop.name,
             *(held.verdict.value for held in it.held),
             *(notice.reason.value for notice in it.notices),
         )

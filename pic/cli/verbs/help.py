@@ -4,7 +4,7 @@ import argparse
 import posixpath
 import pydoc
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 from pathlib import Path
 
@@ -39,7 +39,7 @@ def add(verbs: common.Verbs) -> None:
         "topic",
         nargs="?",
         metavar="TOPIC",
-        help="a page, PAGE#SECTION to begin at a section, or the reason of a notice",
+        help="a page, PAGE#SECTION for one of its sections, or the reason of a notice",
     )
     verb.set_defaults(run=run)
 
@@ -115,7 +115,7 @@ def _has_anchor(page: Path, anchor: str) -> bool:
 
 
 def _text(page: Path, anchor: str = "") -> str:
-    """Return a page from the line of an anchor on; all of it if it has no such anchor."""
+    """Return the section of a page that has an anchor; all of it if it has no such anchor."""
     lines = page.read_text(encoding="utf-8").splitlines(keepends=True)
     start = next((number for number, line in enumerate(lines) if anchor in _anchors(line)), 0)
 
@@ -124,7 +124,23 @@ def _text(page: Path, anchor: str = "") -> str:
 
     # The cells of a table need their final width first. In prose, a link may span two lines.
     shown = list(help_tables.laid_out([plain(it) if it.startswith("|") else it for it in lines]))
-    return plain("".join(shown[start:]))
+    return plain("".join(shown[start : _section_end(lines, start)]))
+
+
+def _section_end(lines: Sequence[str], start: int) -> int | None:
+    """Return the line of the next heading that is not part of the section; None for no such one."""
+    depth, is_code = 0, False
+    for number, line in enumerate(lines):
+        if line.startswith("```"):
+            is_code = not is_code
+        heading = re.match("#+ ", line)
+        if is_code or not heading:
+            continue
+        if number <= start:
+            depth = heading.end()
+        elif heading.end() <= depth:
+            return number
+    return None
 
 
 def _topic(path: str) -> str:

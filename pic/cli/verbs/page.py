@@ -103,7 +103,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         _footer(stack, stack_status),
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
-        {**accounts.dns_only(explainer.plan), **absent},
+        absent,
         stack,
     )
     reporting.write(page.render(shown), options.out)

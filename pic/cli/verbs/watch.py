@@ -90,7 +90,8 @@ def add(verbs: common.Verbs) -> None:
     )
     _add_times(verb)
     _add_election(verb)
-    verb.set_defaults(run=run)
+    # Its log is read later, so each line needs its time and level.
+    verb.set_defaults(run=run, log_format=logs.LogFormat.TEXT.value)
 
 
 def _add_times(verb: argparse.ArgumentParser) -> None:
@@ -204,8 +205,7 @@ def _arguments(
 
 def _shared(options: argparse.Namespace) -> list[str]:
     """Return the arguments that give a child the settings of this process."""
-    form = ["--log-format", options.log_format] if options.log_format else []
-    return [*_settings(options), *form]
+    return [*_settings(options), "--log-format", options.log_format]
 
 
 def _settings(options: argparse.Namespace) -> list[str]:

@@ -146,12 +146,15 @@ class Shown:
         holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
         asked = [it for it in self.asked if (it["state"], it["host"], it["reason"]) not in holds]
         kept = {fate.host for it in self.sources for fate in it.hosts if fate.is_kept}
-        words = {**dict.fromkeys(self.dns_only, accounts.DNS_ONLY), **self.absent}
         # The rows of their records say that already.
         asked = [
             it for it in asked if it["host"] not in self.dns_only or it["state"] not in _UNSEEN
         ]
         down = ", ".join(self.kept_down)
+        counts = (
+            status.counts_line(self.report) if self.report.rows else "",
+            accounts.left_out(self.sources, self.absent),
+        )
         parts = (
             text.unread(self.unread),
             *(f"Warning: {visible(it)}" for it in self.doubts),
@@ -173,7 +176,7 @@ class Shown:
             text.render_held(self.held),
             down and f"A hold takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
-            accounts.line(self.sources, words),
+            ", ".join(filter(None, counts)),
         )
         return "\n\n".join(filter(None, parts))
 

@@ -6,7 +6,17 @@ from fnmatch import fnmatchcase
 from pic.core import wording
 from pic.model.ingress import Ingress, Key
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
-from pic.model.notices import NO_STOP, Ending, Ignored, Notice, Reason, Ref, SourceAccount, Stop
+from pic.model.notices import (
+    NO_STOP,
+    NOT_SELECTED,
+    Ending,
+    Ignored,
+    Notice,
+    Reason,
+    Ref,
+    SourceAccount,
+    Stop,
+)
 from pic.model.plan import PIHOLE, Snapshot
 from pic.model.unused import Unused
 from pic.planning.notice_log import NoticeLog
@@ -19,11 +29,6 @@ _DNS = "pihole.io/"
 _MOST_KEYS = 3
 _PORT_ROUTE_KINDS = ("TLSRoute", "TCPRoute", "UDPRoute", "IngressRouteTCP", "IngressRouteUDP")
 _ENABLED = f"{PREFIX}enabled"
-_MAYBE_FOR_OTHER_STACK = (
-    Ignored.OTHER_CLASS,
-    Ignored.NO_CLASS,
-    Ignored.OTHER_GATEWAY,
-)
 
 
 def missing_namespaces(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
@@ -97,7 +102,7 @@ def _of_ignored(
         if stop.reason is Ignored.MISSPELT_CLASS:
             message = f"pic ignores this Ingress because of its {stop.message}"
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
-        elif stop.reason in _MAYBE_FOR_OTHER_STACK and _has_pic_annotations(source):
+        elif stop.reason in NOT_SELECTED and _has_pic_annotations(source):
             way = way_to_expose(source, settings)
             message = (
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"

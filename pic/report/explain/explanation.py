@@ -51,7 +51,7 @@ def remedy(explained: Explanation | SourceAccount) -> str:
 
 
 def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
-    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.line`."""
+    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.left_out`."""
     headline = f"{source.about.title} is {accounts.state_of(source, absent)}"
     return visible_lines([headline, *_lines(_of_source(source, absent))])
 
@@ -245,7 +245,7 @@ def _next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str
 def _stop(explained: Explanation | SourceAccount) -> Iterator[Entry]:
     stop = explained.stop
     if stop.message:
-        reason = f"{stop.reason}: " if stop.reason else ""
+        reason = f"{stop.name}: " if stop.reason else ""
         yield "stopped by", f"{reason}{stop.message}"
     if text := remedy(explained):
         yield "fix", text

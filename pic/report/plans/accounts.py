@@ -1,23 +1,20 @@
-"""Says what became of every Ingress that was read: the counts in one line, and the rows."""
+"""Says what became of every Ingress that was read: the counts of those left out, and the rows."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
-from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.notices import Ending, HostFate, Ignored, Reason, SourceAccount, Stop, counts
-from pic.model.plan import Plan, hosts_unread
+from pic.model.plan import Plan
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
-from pic.report.layout import groups
+from pic.report.layout.blocks import counted
 from pic.report.layout.sections import Column, Section
 
-MOST_NEAR = 3
-_LONGEST_KIND = 63
 ABSENT = "-"
 # What a host is called that the plan exposes, but that pic has not seen live.
 FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
@@ -26,8 +23,6 @@ ALL_LIVE: Mapping[str, str] = MappingProxyType({})
 KEPT = "kept"
 # A live host that exposes more than its Ingress asks for.
 SHARED = "shared"
-# A host that has a DNS record, and that pic does not expose.
-DNS_ONLY = "DNS only"
 _STATES = (
     FAILED,
     Ending.REFUSED,
@@ -35,11 +30,10 @@ _STATES = (
     KEPT,
     UNKNOWN,
     PLANNED,
-    DNS_ONLY,
     Ending.EXPOSED,
     Ending.IGNORED,
 )
-_PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
+_NOT_LIVE = (FAILED, Ending.REFUSED, UNKNOWN, PLANNED)
 
 
 def state(fate: HostFate, absent: Mapping[str, str]) -> str:
@@ -56,43 +50,13 @@ def state_of(source: SourceAccount, absent: Mapping[str, str]) -> str:
     return max(words, key=_STATES.index, default=ending)
 
 
-def _tally(words: Iterable[str]) -> str:
-    tally = Counter(words)
-    return ", ".join(f"{tally[word]:,} {word}" for word in _STATES if tally[word])
-
-
-def line(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
-    """Return the counts in one line; empty if no Ingress was accounted for.
+def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
+    """Return how many hosts are not exposed, and how many sources are ignored; empty for none.
 
     Args:
         sources: What became of each Ingress.
         absent: What `absent_hosts` returns, for a report of what is and not of a plan.
     """
-    if not sources:
-        return ""
-    parts = _tally(state_of(source, absent) for source in sources)
-    near = _near(sources)
-    shown = [*near[:MOST_NEAR], *(["…"] if len(near) > MOST_NEAR else [])]
-    note = f" ({'; '.join(shown)})" if shown else ""
-    return f"{_kinds(sources)}: {parts}{note}{_hosts(sources, absent)}"
-
-
-def _kinds(sources: Sequence[SourceAccount]) -> str:
-    tally = Counter(source.about.kind for source in sources)
-    parts = [
-        f"{tally[kind]:,} {kind if tally[kind] == 1 else plural}"
-        for kind, plural in _PLURALS.items()
-        if tally[kind]
-    ]
-    # The names of other kinds come from files, and may be any text.
-    if others := sum(count for kind, count in tally.items() if kind not in _PLURALS):
-        kinds = groups.listed(sorted(it[:_LONGEST_KIND] for it in tally.keys() - _PLURALS.keys()))
-        parts.append(visible(f"{others:,} of other kinds ({kinds})"))
-    return " and ".join(parts)
-
-
-def _hosts(sources: Sequence[SourceAccount], absent: Mapping[str, str]) -> str:
-    """Return the counts of the hosts that the Ingresses ask for; empty for none."""
     by_host: dict[object, str] = {}
     for source in sources:
         for fate in source.hosts:
@@ -100,9 +64,11 @@ def _hosts(sources: Sequence[SourceAccount], absent: Mapping[str, str]) -> str:
             # A host that several sources ask for counts once, as that of a source which gets it.
             if by_host.get(key) in (None, Ending.IGNORED, Ending.REFUSED):
                 by_host[key] = state(fate, absent)
-    words = by_host.values()
-    noun = "host" if len(words) == 1 else "hosts"
-    return f"; {len(words):,} {noun}: {_tally(words)}" if words else ""
+    hosts = Counter(by_host.values())
+    parts = [f"{counted(hosts[word], 'host')} {word}" for word in _NOT_LIVE if hosts[word]]
+    if ignored := counts(sources)[Ending.IGNORED]:
+        parts.append(f"{ignored:,} of {counted(len(sources), 'source')} ignored")
+    return ", ".join(parts)
 
 
 def _near(sources: Sequence[SourceAccount]) -> list[str]:
@@ -143,7 +109,7 @@ def _row(source: SourceAccount) -> tuple[str | None, ...]:
         name,
         state_of(source, ALL_LIVE),
         hosts or None,
-        stop.reason or None,
+        stop.name or None,
         stop.message or None,
     )
 
@@ -191,17 +157,16 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
         }
 
 
-def dns_only(plan: Plan) -> dict[str, str]:
-    """Return the names that have a DNS record and that pic does not expose, each with its word."""
-    names = {it.host for it in plan.records} - {it.host for it in plan.resources}
-    return dict.fromkeys(names, UNKNOWN if hosts_unread(plan.unread) else DNS_ONLY)
+def dns_only(plan: Plan) -> set[str]:
+    """Return the names that have a DNS record and that pic does not expose."""
+    return {it.host for it in plan.records} - {it.host for it in plan.resources}
 
 
 def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
     new = {it.key for it in changes.records.created}
     # A host with an object is exposed by that, and one record is enough for a name to resolve.
-    named = set(dns_only(plan))
+    named = dns_only(plan)
     missing = named - {it.host for it in plan.records if it.key not in new}
     missing |= {it.host for it in changes.created}
     missing |= {it.resource.host for it in changes.updated if it.live.is_bare}

@@ -64,8 +64,6 @@ def render_plan(plan: Plan, *, everything: bool = False) -> str:
         everything: Whether to show what became of each Ingress.
     """
     head = ["### Plan", "", f"**{text_report.counts(plan)}**", *_caution(_INCOMPLETE, plan.unread)]
-    if plan.sources:
-        head += ["", prose(accounts.line(plan.sources, accounts.dns_only(plan)))]
     sections = tables.plan_sections(plan)
     if everything and plan.sources:
         sections.append(tables.folding(accounts.section(plan.sources)))
@@ -307,7 +305,7 @@ def _brief(row: Row) -> str:
 
 
 def _read(review: Review) -> _Part:
-    lines = filter(None, (summary.sources(review), *summary.circumstances(review)))
+    lines = filter(None, (accounts.left_out(review.sources), *summary.circumstances(review)))
     rows = [("", f"- {prose(sentence(it))}") for it in lines]
     if review.all_sources:
         section = accounts.section(review.sources)

@@ -31,7 +31,6 @@ from pic.planning.changes import Changes, RecordChanges, Update
 from pic.planning.classification import HostChange, classify
 from pic.planning.guard.refusals import Refusal
 from pic.report.layout import groups
-from pic.report.plans import accounts
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
@@ -59,7 +58,6 @@ class Review:
         outside: PangolinResources that the branch itself adds, changes or removes, sorted by host.
         sources: What became of each Ingress.
         all_sources: Whether to show them all, and not only their counts.
-        dns_only: The names that only have a DNS record, each with the word for it.
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
         unrendered: What the branch changes, or may change, and what is not reviewed.
@@ -85,7 +83,6 @@ class Review:
     outside: tuple[OutsideExposure, ...] = ()
     sources: tuple[SourceAccount, ...] = ()
     all_sources: bool = False
-    dns_only: Mapping[str, str] = field(default_factory=dict)
     explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
     partial: bool = False
     unrendered: tuple[Unrendered, ...] = ()
@@ -197,7 +194,6 @@ def build(
         stale_acknowledgement=_stale(acknowledgement, changes, refusals),
         held_records=tuple(_unresolved(plan)),
         sources=plan.sources,
-        dns_only=accounts.dns_only(plan),
         partial=any(notice.reason in _PARTIAL for notice in plan.notices),
     )
 

@@ -23,6 +23,7 @@ STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how 
 def totals(review: Review) -> str:
     """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
     sentences = [", ".join(counts(review)), *_risks(review), uncompared(review)]
+    sentences.append(accounts.left_out(review.sources))
     return " ".join(map(sentence, filter(None, sentences)))
 
 
@@ -108,7 +109,7 @@ def _risks(review: Review) -> Iterator[str]:
     )
     yield _many(len(weakened), "host loses protection", "hosts lose protection")
     waiting = {it.host for it in review.changes.held if would(it) == OPENS}
-    yield _many(len(waiting), f"held host {OPENS}", f"held hosts {OPENS}")
+    yield _many(len(waiting), f"host {OPENS} if approved", f"hosts {OPENS} if approved")
 
 
 def no_changes(review: Review) -> str:
@@ -136,12 +137,6 @@ def incomplete(read_failures: Sequence[ReadFailure]) -> list[str]:
         if read_failures
         else []
     )
-
-
-def sources(review: Review) -> str:
-    """Return what becomes of the Ingresses. A host that is still to be created is not exposed."""
-    planned = {it.host: accounts.PLANNED for it in review.changes.created}
-    return accounts.line(review.sources, {**review.dns_only, **planned})
 
 
 def footer(review: Review) -> str:

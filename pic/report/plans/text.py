@@ -71,9 +71,7 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
         sources(plan.sources, view),
         render_notices(_besides_read_failures(plan.notices, plan.unread), view),
         unread(plan.unread),
-        "\n".join(
-            filter(None, (accounts.line(plan.sources, accounts.dns_only(plan)), counts(plan)))
-        ),
+        counts(plan),
     )
 
 
@@ -114,7 +112,7 @@ def counts(plan: Plan) -> str:
         parts += [blocks.counted(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]
     parts.append(blocks.counted(levels[Level.WARNING], "warning"))
     parts.append(blocks.counted(levels[Level.NORMAL], "remark"))
-    return ", ".join(parts)
+    return ", ".join(filter(None, [*parts, accounts.left_out(plan.sources)]))
 
 
 def _held_count(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
@@ -261,7 +259,6 @@ def render_review(review: Review, view: View = USUAL) -> str:
             filter(
                 None,
                 (
-                    summary.sources(review),
                     summary.footer(review) if view.verbose else summary.hidden(review),
                     visible(review.caveat),
                     visible(summary.perhaps_removed(review)),

@@ -148,3 +148,29 @@ def test_bash_completes_verbs_flags_stacks_pages_and_files(
 @pytest.mark.parametrize("shell", ["zsh", "fish"])
 def test_other_shells_get_the_flags_of_all_verbs(capsys: Capture, shell: str) -> None:
     assert "allow-held" in run_pic(capsys, "completion", shell)[1]
+
+
+def test_the_bare_command_prints_the_help_and_fails(capsys):
+    _, help_text, _ = run_pic(capsys, "--help")
+
+    assert run_pic(capsys) == (2, "", help_text)
+
+
+@pytest.mark.parametrize(
+    ("topic", "headings"),
+    [
+        ("MisspeltClass", ["## Nothing is exposed at all"]),
+        ("state#backends", ["## Backends", "### The passphrase", "### History"]),
+        ("access#add-a-login", ["## Add a login", "# wiki.yaml"]),
+        ("commands#exit-code-8", []),
+    ],
+)
+def test_the_help_for_a_section_ends_with_that_section(capsys, topic, headings):
+    lines = run_pic(capsys, "help", topic)[1].splitlines()
+
+    assert lines
+    assert [it for it in lines if it.startswith("#")] == headings
+
+
+def test_a_watcher_logs_times_and_levels_by_default():
+    assert main.parser(["watch"]).parse_args(["watch"]).log_format == "text"

@@ -3,7 +3,6 @@
 import pytest
 
 from dev.gateway_api.objects import gateway, listener, parent, route, rule
-from pic.report.plans import accounts
 from tests.support.installed_gateways import (
     CHART,
     MERGED,
@@ -165,7 +164,7 @@ def test_routes_on_two_gateways_are_one_host_without_duplicates(target):
 
     assert world.see(gateway(), gateway(key="edge/second"), *services, *routes) == EXPOSED
     assert world.notices == []
-    assert says(accounts.line(world.plan.sources), "2 HTTPRoutes", "1 host")
+    assert [fate.host for it in world.plan.sources for fate in it.hosts] == [*EXPOSED] * 2
 
 
 def test_gateways_without_the_source_expose_nothing_and_warn():
