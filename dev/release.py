@@ -1,4 +1,4 @@
-"""Prepares a checkout for a release: checks the tag, names repository and image, writes the SBOM.
+"""Prepares a checkout for a release: names version, repository and image, and writes the SBOM.
 
 With a URL as its argument, it only names the repository.
 """
@@ -12,19 +12,30 @@ from collections.abc import Mapping
 from pathlib import Path
 
 _URL = re.compile(r"https://[\w.-]+(:\d+)?(/[\w.-]+){2,}")
+# What Python, Helm and a registry all take as a version.
+_TAG = re.compile(r"refs/tags/v(\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?)")
 _IMAGE = re.compile(r"[\w.-]+(:\d+)?(/[a-z0-9._-]+)+")
 
 
 def prepare(root: Path, environment: Mapping[str, str]) -> None:
     """Make the package name the repository of this release, and list what it depends on."""
+    _name_version(root, environment["GITHUB_REF"])
     project = tomllib.loads((root / "pyproject.toml").read_text())["project"]
-    if environment["GITHUB_REF"] != f"refs/tags/v{project['version']}":
-        raise SystemExit(f"run this workflow on the tag v{project['version']}")
     name_repository(root, f"{environment['GITHUB_SERVER_URL']}/{environment['GITHUB_REPOSITORY']}")
     name_image(root, environment["IMAGE"])
     sbom = _sbom(project, (root / "requirements.txt").read_text())
     (root / "dist").mkdir(exist_ok=True)
     (root / "dist" / "pic.cdx.json").write_text(json.dumps(sbom, indent=2))
+
+
+def _name_version(root: Path, ref: str) -> None:
+    """Give the package the version of the tag, so that `pic --version` names its image."""
+    tag = _TAG.fullmatch(ref)
+    if not tag:
+        raise SystemExit("run this workflow on a tag such as v1.2.3 or v1.2.3-rc.1")
+    for name, key in (("pyproject.toml", "version"), ("pic/core/version.py", "RELEASE")):
+        path = root / name
+        path.write_text(re.sub(rf"(?m)^{key} = .*", f'{key} = "{tag[1]}"', path.read_text()))
 
 
 def name_repository(root: Path, url: str) -> None:
@@ -53,7 +64,10 @@ def name_repository(root: Path, url: str) -> None:
 def name_image(root: Path, image: str) -> None:
     """Make the published image the default of the chart."""
     if not _IMAGE.fullmatch(image):
-        raise SystemExit("name the image as REGISTRY/OWNER/NAME, in lower case and without a tag")
+        raise SystemExit(
+            f"{image} is not REGISTRY/OWNER/NAME, in lower case and without a tag: start the"
+            " workflow by hand, with such an image"
+        )
     path = root / "deploy/chart/values.yaml"
     # A rewrite through a YAML library would drop the comments, which `helm show values` prints.
     text, count = re.subn(
@@ -67,7 +81,9 @@ def name_image(root: Path, image: str) -> None:
     path.write_text(text)
     # The chart warns of an image that differs from its default and that no pod uses.
     path = root / "deploy/chart/templates/_unused.tpl"
-    path.write_text(re.sub(r"(?m)^( +image\.repository: ).*", rf'\1["{image}"]', path.read_text()))
+    path.write_text(
+        re.sub(r"(?m)^( +image\.repository: ).*", rf'\1[pic, "{image}"]', path.read_text())
+    )
 
 
 def _sbom(project: Mapping[str, str], lock: str) -> dict[str, object]:

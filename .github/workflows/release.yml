@@ -1,7 +1,10 @@
-# Builds and signs a release from a tag, and leaves it as a draft. See dev/README.md#releasing.
+# Publishes the image and the chart of a tag, and drafts its release. See dev/README.md#releasing.
 name: release
 
 on:
+  push:
+    tags: ["v*"]
+  # On a tag too. It can name another registry, and check the plugin.
   workflow_dispatch:
     inputs:
       image:
@@ -16,9 +19,6 @@ on:
 
 permissions: {}
 
-env:
-  IMAGE: ${{ inputs.image }}
-
 defaults:
   run:
     shell: bash
@@ -30,13 +30,33 @@ jobs:
     timeout-minutes: 20
     permissions:
       contents: read
+    outputs:
+      image: ${{ steps.names.outputs.image }}
+      charts: ${{ steps.names.outputs.charts }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.12"}
+      # Helm adds the chart's name and version, so without a folder it would overwrite an image named pic.
+      - name: Name the image and the folder of the chart
+        id: names
+        env:
+          IMAGE: ${{ inputs.image }}
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          charts=${IMAGE%/*}/charts
+          if [ -z "$IMAGE" ]; then
+            # GitHub lists the domains of its packages. Only that of its container registry ends with .io.
+            registry=$(gh api meta | jq --raw-output '[.domains.packages[] | ltrimstr("*.") | select(endswith(".io"))] | unique[]')
+            IMAGE=$registry/${GITHUB_REPOSITORY,,}
+            charts=$IMAGE/charts
+          fi
+          printf 'image=%s\ncharts=%s\n' "$IMAGE" "$charts" >> "$GITHUB_OUTPUT"
       - run: python -m pip install --require-hashes --requirement requirements-dev.txt
       - run: python -m dev.release
+        env:
+          IMAGE: ${{ steps.names.outputs.image }}
       - run: python -m hatchling build
       - name: Package the chart
         run: |
@@ -51,6 +71,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release
+    env:
+      IMAGE: ${{ needs.build.outputs.image }}
+      CHARTS: ${{ needs.build.outputs.charts }}
     permissions:
       contents: write # to draft the release
       packages: write # to push the image and the chart
@@ -59,6 +82,8 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
+      - name: Give the image's source its version and its links
+        run: python3 -m dev.release
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with: {name: dist, path: dist}
       - name: Log in to the registry
@@ -91,7 +116,7 @@ jobs:
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         if: github.event.repository.visibility == 'public' || vars.ATTEST_PRIVATE == 'true'
         with:
-          subject-name: ${{ inputs.image }}
+          subject-name: ${{ env.IMAGE }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
           create-storage-record: false
@@ -102,8 +127,12 @@ jobs:
       - name: Draft the release
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" dist/* --draft --verify-tag --generate-notes
-      # Helm adds the chart's name and version, so without a folder it would overwrite an image named pic.
-      # It uses the login of Docker. This step is last, because some registries allow no such folder.
+        run: | # A tag that was made on GitHub's page for releases has its release already.
+          gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1 ||
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes
+          gh release upload "$GITHUB_REF_NAME" dist/* --clobber
+      # Helm uses the login of Docker. This step is last, because some registries allow no folder for charts.
       - name: Push the chart
-        run: helm push dist/*.tgz "oci://${IMAGE%/*}/charts"
+        run: |
+          helm push dist/*.tgz "oci://$CHARTS"
+          echo "Install with: \`helm install pic oci://$CHARTS/pic --version ${GITHUB_REF_NAME#v}\`" >> "$GITHUB_STEP_SUMMARY"

@@ -51,6 +51,7 @@ newt:
     # As image.pullPolicy.
     pullPolicy: ""
   # More variables, such as LOG_LEVEL. Without private hosts, you can set DISABLE_CLIENTS: "true".
+  # A value is a text, or {valueFrom: …} as in a container's env, such as a secretKeyRef.
   # They win over the chart's PANGOLIN_ENDPOINT, SSL_CERT_FILE and DISABLE_SSH: "true".
   # NEWT_ID, NEWT_SECRET, CONFIG_FILE and HEALTH_FILE belong to the chart.
   env: {}

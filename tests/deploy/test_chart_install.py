@@ -313,6 +313,33 @@ def test_a_private_authority_reaches_both_pods_and_ssh_stays_off():
     assert (values["LOG_LEVEL"], values["DISABLE_SSH"]) == ("DEBUG", "true")
 
 
+def test_a_variable_of_newt_need_not_be_a_text():
+    source = {"secretKeyRef": {"name": "proxy", "key": "url"}}
+    given = {"HTTPS_PROXY": {"valueFrom": source}, "MTU": 1280, "BIG": 10**7, "QUIET": True}
+
+    (container,) = pod_of(install(newt={"env": given})[NEWT])["containers"]
+
+    variables = {it.pop("name"): it for it in container["env"]}
+    assert [variables[name] for name in given] == [
+        {"valueFrom": source},
+        *({"value": it} for it in ("1280", "10000000", "true")),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("values", "warning"),
+    [
+        ({"pangolin": PANGOLIN}, "the image pic:"),
+        ({"pangolin": {**PANGOLIN, "apiUrl": PANGOLIN["url"]}}, "pangolin.apiUrl is"),
+    ],
+)
+def test_the_notes_warn_of_a_value_that_hardly_works(values, warning):
+    good = {"pangolin": PANGOLIN, "image": {"repository": "images.example/pic"}}
+
+    assert f"WARNING: {warning}" in try_install(values)[1]
+    assert "WARNING" not in try_install(good)[1]
+
+
 def test_the_variables_of_the_user_win_unless_newt_could_not_write_there():
     own = {"DISABLE_SSH": "false", "PANGOLIN_ENDPOINT": "http://pangolin:3000", "LOG_LEVEL": "WARN"}
     values = {"pangolin": PANGOLIN, "newt": {"env": {**own, "HEALTH_FILE": "/healthy"}}}
@@ -400,6 +427,8 @@ def test_the_dashboard_of_pangolin_cloud_is_not_the_address_of_a_host():
         ({"site": {"name": "My Site"}}, "cannot create a site"),
         ({"site": {"count": 3}}, "count"),
         ({"newt": {"env": {"NEWT_SECRET": "x"}}}, "NEWT_SECRET"),
+        ({"newt": {"env": {"DNS": ["1.1.1.1"]}}}, "DNS"),
+        ({"newt": {"env": {"DNS": {"secretKeyRef": {"name": "a", "key": "b"}}}}}, "valueFrom"),
         ({"watch": {"replicas": 2}}, "only one watcher"),
     ],
 )

@@ -97,7 +97,8 @@ def changed(values, path, default, manifest):
 @pytest.mark.parametrize("name", INSTALLS)
 def test_the_defaults_get_no_warning(name):
     warnings = re.findall(
-        "WARNING: (this release uses a Pangolin operator|.*)", try_install(INSTALLS[name])[1]
+        "WARNING: (?!the image pic:)(this release uses a Pangolin operator|.*)",
+        try_install(INSTALLS[name])[1],
     )
 
     assert warnings == ["this release uses a Pangolin operator"] * (name == "pangolin")

@@ -12,6 +12,7 @@ import yaml
 
 from dev import programs, release
 from dev.workspace import ROOT
+from tests.support.deployed import write_executable
 from tests.support.helm import pod_of, render, try_install
 from tests.support.installed import required
 
@@ -21,14 +22,15 @@ TAG = {
     "GITHUB_SERVER_URL": "https://git.example",
     "IMAGE": "images.example:5000/acme/pic",
 }
-VALUES = "deploy/chart/values.yaml"
+VALUES, VERSION = "deploy/chart/values.yaml", "pic/core/version.py"
+JOBS = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]
 RULES, UNUSED = "deploy/chart/files/rules.yaml", "deploy/chart/templates/_unused.tpl"
 LINKING = ("pic/core/origin.py", "deploy/chart/Chart.yaml", "deploy/monitoring/rules.yaml")
 
 
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
-    for name in (*LINKING, VALUES, RULES, UNUSED, "requirements.txt"):
+    for name in (*LINKING, VALUES, RULES, UNUSED, VERSION, "requirements.txt"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "pyproject.toml").write_text(
@@ -69,10 +71,38 @@ def test_the_sbom_has_each_locked_package(root: Path) -> None:
     assert [f"{it['name']}=={it['version']}" for it in packages] == pins
 
 
-@pytest.mark.parametrize("ref", ["refs/heads/v1.2.3", "refs/tags/v1.2.4"])
-def test_only_the_tag_of_the_version_is_released(root: Path, ref: str) -> None:
-    with pytest.raises(SystemExit, match=r"on the tag v1\.2\.3"):
+@pytest.mark.parametrize("ref", ["refs/heads/v1.2.3", "refs/tags/v1.2", "refs/tags/very-old"])
+def test_only_a_tag_with_a_version_is_released(root: Path, ref: str) -> None:
+    with pytest.raises(SystemExit, match=r"on a tag such as v1\.2\.3"):
         release.prepare(root, {**TAG, "GITHUB_REF": ref})
+
+
+def test_the_tag_names_the_version_without_a_commit(root: Path) -> None:
+    release.prepare(root, {**TAG, "GITHUB_REF": "refs/tags/v2.0.0-rc.1"})
+
+    assert 'version = "2.0.0-rc.1"' in (root / "pyproject.toml").read_text()
+    assert 'RELEASE = "2.0.0-rc.1"' in (root / VERSION).read_text()
+
+
+@pytest.mark.skipif(not shutil.which("jq"), reason="needs jq")
+@pytest.mark.parametrize(
+    ("given", "image", "charts"),
+    [
+        ("", "example.io/acme/my-pic", "example.io/acme/my-pic/charts"),
+        ("images.example/a/pic", "images.example/a/pic", "images.example/a/charts"),
+    ],
+    ids=["a pushed tag", "a manual start"],
+)
+def test_the_names_come_from_the_input_or_the_repository(tmp_path, given, image, charts):
+    (script,) = (it["run"] for it in JOBS["build"]["steps"] if it.get("id") == "names")
+    meta = {"domains": {"packages": ["npm.example.com", "*.example.io", "example.io"]}}
+    write_executable(tmp_path / "gh", f"#!/bin/sh\necho '{json.dumps(meta)}'")
+    environment = {"PATH": f"{tmp_path}{os.pathsep}{os.environ['PATH']}", "IMAGE": given}
+    environment |= {"GITHUB_REPOSITORY": "Acme/My-Pic", "GITHUB_OUTPUT": str(tmp_path / "out")}
+
+    subprocess.run(["bash", "-ec", script], env=environment, check=True, timeout=60)
+
+    assert (tmp_path / "out").read_text().split() == [f"image={image}", f"charts={charts}"]
 
 
 def test_the_image_is_the_only_value_of_the_chart_that_changes(root: Path) -> None:
@@ -93,8 +123,7 @@ def test_an_image_has_a_registry_and_no_tag(root: Path, image: str) -> None:
 def test_the_packaged_chart_runs_the_published_image(root: Path) -> None:
     path = f"{required(programs.helm).parent}{os.pathsep}{os.environ['PATH']}"
     shutil.copytree(ROOT / "deploy/chart", root / "deploy/chart", dirs_exist_ok=True)
-    jobs = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]
-    (script,) = (it["run"] for it in jobs["build"]["steps"] if "helm package" in it.get("run", ""))
+    (script,) = (it["run"] for it in JOBS["build"]["steps"] if "helm package" in it.get("run", ""))
     release.prepare(root, TAG)
 
     environment = {**os.environ, "PATH": path, "GITHUB_REF_NAME": "v1.2.3"}
@@ -104,4 +133,5 @@ def test_the_packaged_chart_runs_the_published_image(root: Path) -> None:
     objects = render(values, root / "dist/pic-1.2.3.tgz").values()
     (pod,) = (pod_of(it) for it in objects if it["kind"] == "Deployment")
     assert [it["image"] for it in pod["containers"]] == [f"{TAG['IMAGE']}:1.2.3"]
-    assert "WARNING" not in try_install({"mode": "pipeline"}, root / "dist/pic-1.2.3.tgz")[1]
+    for given in (values, {"mode": "pipeline"}):
+        assert "WARNING" not in try_install(given, root / "dist/pic-1.2.3.tgz")[1]

@@ -71,7 +71,14 @@ spec:
               valueFrom:
                 secretKeyRef: {name: newt-{{ $site }}, key: secret}
             {{- range $name, $value := $variables }}
+            {{- if kindIs "map" $value }}
+            - {name: {{ quote $name }}, valueFrom: {{ toJson $value.valueFrom }}}
+            {{- else if kindIs "float64" $value }}
+            {{- /* quote alone would write a large number with an exponent. */}}
+            - {name: {{ quote $name }}, value: {{ toJson $value | quote }}}
+            {{- else }}
             - {name: {{ quote $name }}, value: {{ quote $value }}}
+            {{- end }}
             {{- end }}
           # newt has the file while its pings pass through the tunnel. The kubelet delays the restart
           # of a container that ran under ten minutes, which would prolong an outage of Pangolin.
