@@ -97,11 +97,10 @@ ci: setup ## Runs lint, test-all and docs-site
 
 ##@ Demos and local servers
 
-demo: setup ## Shows pic with PangolinResources on a temporary cluster
+demo: setup ## Exposes two hosts and holds a dropped login, on a temporary cluster
 	@$(PY) -m dev.demo
 
-demo-pangolin: setup ## Shows pic with the Integration API
-	@$(PY) -m dev.demo_pangolin
+demo-pangolin: demo ## Is another name for demo
 
 demo-pihole: setup ## Shows pic with Pi-hole
 	@$(PY) -m dev.pihole fetch

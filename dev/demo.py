@@ -1,8 +1,7 @@
-"""Shows on a real cluster what pic does: `python -m dev.demo`, or `make demo`.
+"""Shows what pic does: `python -m dev.demo`, or `make demo`.
 
-The Kubernetes API server, the Pulumi engine and the commands are real; all of them end with the
-demo. Each step checks what it claims. The steps that need no engine come first, since another
-process may have to build it meanwhile.
+The Kubernetes API server, Pulumi and pic are real, and Pangolin is simulated. All of them end with
+the demo. Each step checks what it claims.
 """
 
 import json
@@ -10,128 +9,126 @@ import os
 import re
 import sys
 import tempfile
+import textwrap
 from collections.abc import Mapping
 from contextlib import ExitStack
-from dataclasses import dataclass, replace
-from pathlib import Path
-from time import monotonic
+from dataclasses import dataclass
 
 from dev import standalone, toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.demo_steps import HELD, DemoError, Steps, say, step
-from dev.toolchain import background
+from dev.demo_steps import DemoError, Steps, say
+from dev.pangolin_api import Pangolin
+from dev.pangolin_api.server import ORG
+from dev.pangolin_api.visitors import STATUS
 from dev.toolchain.context import Context
 from dev.workspace import ROOT, workspace
+from pic.targets.pangolin_api.client.connection import KEY
 
-ADMIN, SHOP, WIKI = "admin.example.com", "shop.example.com", "wiki.example.com"
-SETTINGS = {
-    "PULUMI_OPTION_COLOR": "never",
-    "PULUMI_OPTION_NON_INTERACTIVE": "true",
-    "PULUMI_OPTION_SUPPRESS_OUTPUTS": "true",
-    "PULUMI_OPTION_SUPPRESS_PROGRESS": "true",
-}
+ADMIN, SHOP = "admin.example.com", "shop.example.com"
+ROLES = "pangolin.ingress.k8s.io/sso-roles"
+ANSWERS = {"open": "the application", "login": "a redirect to Pangolin's login"}
+COLUMNS = "custom-columns=NAME:.metadata.name,HOST:.spec.name,LOGIN:.spec.httpConfig.sso"
 EXPECTED_ERRORS = (AssertionError, ControlPlaneError, DemoError, toolchain.ToolchainError)
+# The lines that Pulumi prints below this title are pic's.
+_DIAGNOSTICS = re.compile(r"^Diagnostics:\n.*\n((?:(?: .*)?\n)*)", re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Demo(Steps):
-    """Runs the steps in one cluster and one project."""
+    """Runs the steps with one cluster, one project and one Pangolin."""
 
-    def prepare(self) -> None:
-        """Create the Ingresses, and what they need."""
-        self.kubectl("apply", "--filename", "dev/demo.yaml", "--filename", "dev/try")
-        say("No Pangolin operator runs here, so the demo reports domain and tunnel as ready.")
-        self.report_ready("pangolin", "example.com")
-        say(self.kubectl("get", "ingress", "--namespace", "apps").rstrip())
+    pangolin: Pangolin
 
-    def review(self) -> None:
-        """Bind a stack to the cluster, and show what it would do."""
-        self.pic("init", "--tunnel-namespace", "pangolin")
-        self.pic("plan")
-        self.pic("diff")
-        self.expect({}, "a review changes nothing")
-
-    def deploy(self) -> None:
-        """Deploy for the first time."""
-        self.pic("up", "--yes")
-        self.expect({ADMIN: True, SHOP: False}, "each host has its PangolinResource")
+    def expose(self) -> None:
+        """Create two Ingresses, and expose their hosts through the Integration API."""
+        say("", f"━━ Expose two Ingresses: shop is public, and admin has {ROLES}: Member")
+        self.kubectl("apply", "--filename", "dev/demo.yaml")
+        target = ("--pangolin-url", self.pangolin.url, "--pangolin-org", ORG)
+        self.run("pic", "init", "--stack", "demo", *target, "--register-namespace", "pic")
+        self.project.pulumi("stack", "init", "demo")
+        say(self.pulumi_up("demo"))
+        self.visit()
 
     def mistake(self) -> None:
-        """Expose another host, and drop a login with the same change."""
-        patch = '{"spec":{"ingressClassName":"pangolin"}}'
-        self.kubectl("patch", "ingress", "wiki", "--namespace", "apps", "--patch", patch)
-        sso = "pangolin.ingress.k8s.io/sso-"
-        self.kubectl("annotate", "ingress", "admin", "--namespace", "apps", sso)
-        self.pic("up", "--yes", code=HELD)
-        self.expect(
-            {ADMIN: True, SHOP: False, WIKI: False}, f"{WIKI} is exposed, {ADMIN} keeps its login"
-        )
-
-    def plain_pulumi(self) -> None:
-        """Put the login back, and remove a host with the Pulumi CLI."""
-        sso = "pangolin.ingress.k8s.io/sso=true"
-        self.kubectl("annotate", "ingress", "admin", "--namespace", "apps", sso)
-        off = "pangolin.ingress.k8s.io/enabled=false"
-        self.kubectl("annotate", "ingress", "shop", "--namespace", "apps", off)
-        printed = self.run("pulumi", "up", "--stack", self.stack, "--yes", "--skip-preview")
-        progress, title, summary = printed.rpartition("Resources:")
+        """Drop the login, and put it back."""
+        say("", "━━ Drop the login by mistake")
+        self.kubectl("--namespace", "apps", "annotate", "ingress", "admin", f"{ROLES}-")
+        say(self.pulumi_up("demo"))
+        self.visit()
         say(
-            "…",
-            *(line for line in progress.splitlines() if re.search(r" (deleted|updated) \(", line)),
+            "",
+            "The login is still there. The change was not meant, so undo it:",
         )
-        say(title + summary.rstrip())
-        self.expect({ADMIN: True, WIKI: False}, f"{SHOP} is removed, and no other host")
+        self.kubectl("--namespace", "apps", "annotate", "ingress", "admin", f"{ROLES}=Member")
 
-    def hosts(self) -> dict[str, bool]:
-        """Return the hosts of the live PangolinResources, and whether each has a login."""
-        items = json.loads(self.plane.kubectl("get", "pangolinresources", "-A", "-o=json"))["items"]
-        return {it["spec"]["name"]: it["spec"]["httpConfig"].get("sso", False) for it in items}
+    def declare_objects(self) -> None:
+        """Remove the hosts, and declare them again as objects for an operator."""
+        say("", "━━ For a cluster with a Pangolin operator, pic writes PangolinResources instead")
+        self.run("pulumi", "destroy", "--stack", "demo", "--run-program", "--yes")
+        # An operator's objects have a login, but no roles.
+        sso = "pangolin.ingress.k8s.io/sso=true"
+        self.kubectl("--namespace", "apps", "annotate", "ingress", "admin", f"{ROLES}-", sso)
+        self.report_ready("pic", "example.com")
+        self.run("pic", "init", "--stack", "operator", "--tunnel-namespace", "pic")
+        self.project.pulumi("stack", "init", "operator")
+        self.pulumi_up("operator")
+        listing = ("--namespace", "apps", "get", "pangolinresources", "--output")
+        say(self.kubectl(*listing, COLUMNS).rstrip())
+        specs = [it["spec"] for it in json.loads(self.plane.kubectl(*listing, "json"))["items"]]
+        logins = sorted((it["name"], it["httpConfig"]["sso"]) for it in specs)
+        self.check(logins == [(ADMIN, True), (SHOP, False)], "each host has one PangolinResource")
 
-    def expect(self, hosts: Mapping[str, bool], claim: str) -> None:
-        """Check the hosts in the cluster, and print the claim that they prove."""
-        say("")
-        self.check(self.hosts() == hosts, claim)
+    def pulumi_up(self, stack: str) -> str:
+        """Run a plain `pulumi up`, and return what pic has said in it."""
+        said = _DIAGNOSTICS.findall(self.run("pulumi", "up", "--stack", stack, "--yes"))
+        if not said:
+            raise DemoError("pulumi up has shown neither a plan nor a held change")
+        return textwrap.indent(textwrap.dedent(said[-1]), "  ").rstrip()
+
+    def visit(self) -> None:
+        """Check and print what a stranger gets from each host."""
+        reached = {host: self.pangolin.reach(host) for host in (SHOP, ADMIN)}
+        if reached != {SHOP: "open", ADMIN: "login"}:
+            raise DemoError(f"only {SHOP} should be open, but a stranger gets {reached}")
+        say("", "What a stranger gets from the simulated Pangolin:")
+        for host, reach in reached.items():
+            say(f"  https://{host:20} {STATUS[reach]}  {ANSWERS[reach]}")
 
     def show(self) -> None:
-        """Print the hosts in the cluster."""
-        say(*(f"  {host:24}{'login' if sso else 'public'}" for host, sso in self.hosts().items()))
+        """Print nothing: the only claim follows the list that it is about."""
 
 
 def run() -> None:
     """Start everything, run the steps, and remove everything."""
     os.chdir(ROOT)
-    context = Context(echo=say)
+    tools = toolchain.resolve(context=Context(echo=_unless_found))
     with ExitStack() as stack:
-        engine = stack.enter_context(background.engine(context))
-        with step("Start a Kubernetes API server with the CRDs of the Pangolin operator"):
-            binaries = toolchain.resolve_controlplane(context=context)
-            plane = stack.enter_context(ControlPlane(crds="targets", binaries=binaries))
-            scratch = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-            tools = toolchain.Toolchain(toolchain.Engine(scratch, scratch), binaries)
-            # A run that Ctrl-C ends leaves its temporary files.
-            extra = {**SETTINGS, "TMPDIR": str(scratch)}
-            project = stack.enter_context(workspace(tools, plane.kubeconfig, **extra))
-            Demo(plane, project).prepare()
-        with step("Review: this needs no engine"):
-            Demo(plane, project).review()
-        with step("Wait for the Pulumi engine"):
-            demo = Demo(plane, replace(project, tools=replace(tools, engine=engine())))
-        with step("Deploy"):
-            demo.deploy()
-        with step("Expose the wiki, and drop a login by mistake"):
-            demo.mistake()
-        with step("Put the login back, and take the shop offline with plain Pulumi"):
-            demo.plain_pulumi()
+        plane = stack.enter_context(ControlPlane(crds="targets", binaries=tools.controlplane))
+        pangolin = stack.enter_context(Pangolin())
+        # A run that Ctrl-C ends leaves its temporary files.
+        scratch = stack.enter_context(tempfile.TemporaryDirectory())
+        extra = {KEY: pangolin.key, "PULUMI_OPTION_COLOR": "never", "TMPDIR": scratch}
+        project = stack.enter_context(workspace(tools, plane.kubeconfig, **extra))
+        say(
+            "The Kubernetes API server, Pulumi and pic are real here. Pangolin is simulated.",
+            "The demo shows only the important lines of each output.",
+        )
+        demo = Demo(plane, project, pangolin)
+        demo.expose()
+        demo.mistake()
+        demo.declare_objects()
+    say("", "The demo has removed all that it started. To try pic yourself, see docs/tutorial.md.")
+
+
+def _unless_found(line: str) -> None:
+    """Print the progress of a download or a build, but not where a program was found."""
+    if " (from " not in line and ": skipped " not in line:
+        print(line, file=sys.stderr, flush=True)
 
 
 def main(environment: Mapping[str, str] = os.environ) -> int:
     """Run the demo and return its exit code."""
-    began = monotonic()
-    code = standalone.main("demo", run, EXPECTED_ERRORS, environment)
-    if code == 0:
-        seconds = monotonic() - began
-        say("", f"The demo took {seconds:.0f} s. The cluster and the project are removed.")
-    return code
+    return standalone.main("demo", run, EXPECTED_ERRORS, environment)
 
 
 if __name__ == "__main__":

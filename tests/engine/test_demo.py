@@ -50,14 +50,16 @@ def test_the_demo_proves_its_claims_and_leaves_nothing(tmp_path: Path) -> None:
         printed, errors = process.communicate(timeout=180)
 
     assert process.returncode == 0, printed + errors
-    assert printed.index("$ pic diff") < printed.index("Wait for the Pulumi engine")
+    assert len(printed.splitlines()) < 70, printed
+    assert printed.index("simulated") < printed.index("302") < printed.index("Held")
+    assert "--skip-preview" not in printed
     assert (list(tmp_path.iterdir()), processes(tmp_path)) == ([], [])
 
 
 def test_an_interrupted_demo_leaves_nothing(tmp_path: Path) -> None:
     with demo(tmp_path) as process:
         assert process.stdout
-        command = "$ pic up --stack demo --yes\n"
+        command = "$ pulumi up --stack demo --yes\n"
         assert any(line == command for line in process.stdout), "it prints the command"
         process.send_signal(signal.SIGINT)
         _, errors = process.communicate(timeout=60)
