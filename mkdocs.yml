@@ -28,12 +28,12 @@ nav:
       - tutorial.md
       - concepts.md
       - pangolin-api.md
+      - migrating.md
   - Run:
+      - install-with-helm.md
       - pulumi-up.md
       - run-on-a-schedule.md
       - review-a-pull-request.md
-      - pipelines.md
-      - install-with-helm.md
       - deploying.md
       - component.md
   - Tasks:
@@ -42,8 +42,6 @@ nav:
       - keep-your-ingress-controller.md
       - gateway-api.md
       - pihole.md
-      - operator.md
-      - migrating.md
   - Operate:
       - held-changes.md
       - troubleshooting.md
@@ -57,6 +55,10 @@ nav:
       - permissions.md
       - safety.md
       - limits.md
+  - Special cases:
+      - operator.md
+      - pulumi-operator.md
+      - pipelines.md
   - Project:
       - changelog.md
       - contributing.md

@@ -14,7 +14,6 @@ HOSTS = {
     "tutorial": {"whoami.example.com"},
     "access": {"wiki.example.com", "photos.example.com"},
     "routing": {"tcp:15432"},
-    "held-changes": {"news.example.com"},
     "migrating": set(),  # It saves only a Service, which test_migrating.py exposes.
 }
 

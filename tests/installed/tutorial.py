@@ -24,7 +24,9 @@ PAGES = ("tutorial", *GUIDES)
 PROJECT = "Pulumi.yaml __main__.py pic plugins stacks/Pulumi.example.yaml"
 # What the page on `pulumi up` tells a script to add, and shortcuts for its slow steps.
 IN_CLONE = {
-    "git clone REPOSITORY": f"mkdir pic && tar -cC {shlex.quote(str(ROOT))} {PROJECT} | tar -xC",
+    "git clone https://HOST/OWNER/pic": (
+        f"mkdir pic && tar -cC {shlex.quote(str(ROOT))} {PROJECT} | tar -xC pic"
+    ),
     "pulumi install": f"ln -s {shlex.quote(sys.prefix)} .venv",
     "pulumi up": "pulumi stack init prod && pulumi up --yes --skip-preview",
     "pulumi destroy": "pulumi destroy --yes --skip-preview",

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from dev.workspace import ROOT
 
-GUIDES = ("access", "routing", "held-changes", "migrating")
+GUIDES = ("access", "routing", "migrating")
 
 
 @dataclass(frozen=True)
