@@ -255,7 +255,9 @@ def _parts(access: Access) -> dict[str | Option, Any]:
 def as_json(access: Access) -> dict[str, object]:
     """Return an access as JSON, without the parts that are unset."""
     return {
-        NAMES[part] if isinstance(part, str) else part.key: _json(value)
+        NAMES[part] if isinstance(part, str) else part.key: (
+            list(map(str, value)) if isinstance(value, tuple) else value
+        )
         for part, value in _parts(access).items()
     }
 
@@ -266,10 +268,6 @@ def as_stored(access: Access) -> dict[str, object]:
     if access.rules:
         stored["rules"] = [it.written for it in access.rules]
     return stored
-
-
-def _json(value: object) -> object:
-    return [str(item) for item in value] if isinstance(value, tuple) else value
 
 
 def from_json(value: Mapping[str, object]) -> Access:

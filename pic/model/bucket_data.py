@@ -15,7 +15,7 @@ from dataclasses import replace
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import access, names, unmanaged
 from pic.model.ports import Port
-from pic.model.register import Bucket, HostEntry, ProxyEntry, RecordEntry
+from pic.model.register import AnyEntry, Bucket, HostEntry, ProxyEntry, RecordEntry
 
 HEAD = "_bucket"
 MOST_BYTES = 2**20  # of the data of a ConfigMap
@@ -24,7 +24,7 @@ MOST_UNPACKED = 64 * 2**20
 _PACKED = "packed"
 
 
-def data(bucket: Bucket, entries: Iterable[HostEntry | RecordEntry]) -> dict[str, str]:
+def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """Return the data of a bucket with these entries."""
     entries = sorted(entries, key=lambda it: it.host)
     readable = _data(_head(bucket), entries)
@@ -72,7 +72,7 @@ def size(content: Mapping[str, str]) -> int:
     return sum(len(key) + len(value) for key, value in content.items())
 
 
-def _data(head: Raw, entries: Iterable[HostEntry | RecordEntry]) -> dict[str, str]:
+def _data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
     values: dict[str, dict[str, object]] = {}
     for entry in entries:
         value = values.setdefault(entry.host, {})
@@ -80,12 +80,9 @@ def _data(head: Raw, entries: Iterable[HostEntry | RecordEntry]) -> dict[str, st
             value.update(_host_value(entry))
         else:
             value[entry.record.rpartition("/")[2]] = _record_value(entry)
-    return {HEAD: encoded(head), **{_key(host): encoded(value) for host, value in values.items()}}
-
-
-def _key(host: str) -> str:
     # The name of a port has a colon, which no key may have.
-    return host.replace(":", "_")
+    by_key = {host.replace(":", "_"): encoded(value) for host, value in values.items()}
+    return {HEAD: encoded(head), **by_key}
 
 
 def host_of(key: str) -> str:

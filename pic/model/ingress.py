@@ -259,7 +259,7 @@ class Ingress:
         return tuple(dict.fromkeys(rule.host for rule in self.rules if rule.host))
 
     @property
-    def key(self) -> tuple[str, str]:
+    def key(self) -> Key:
         """Namespace and name; that of a route has its kind."""
         return names.source_key(self.kind, self.namespace, self.name)
 

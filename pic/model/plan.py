@@ -14,6 +14,7 @@ has checked the types, and each docstring says what stands for an absent field.
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from enum import StrEnum
+from operator import attrgetter
 from typing import ClassVar, Protocol
 
 from pic.core.errors import TargetError
@@ -28,6 +29,7 @@ from pic.model.ingress import (
     Grant,
     Ingress,
     IngressClass,
+    Key,
     Middleware,
     Namespace,
     Owner,
@@ -348,7 +350,7 @@ class LiveResource(HostOrPort):
         return None
 
     @property
-    def tunnel_key(self) -> tuple[str, str] | None:
+    def tunnel_key(self) -> Key | None:
         """Namespace and name of its PangolinTunnel; None if it has none."""
         return None
 
@@ -378,7 +380,7 @@ class LiveResource(HostOrPort):
         return False
 
     @property
-    def key(self) -> tuple[str, str]:
+    def key(self) -> Key:
         """Namespace and name."""
         return self.namespace, self.name
 
@@ -393,7 +395,7 @@ class LiveResource(HostOrPort):
         return Ref(KIND, *self.key)
 
     @property
-    def identity(self) -> ResourceId | tuple[str, str]:
+    def identity(self) -> ResourceId | Key:
         """What the engine's state knows it by: its id in Pangolin, or namespace and name."""
         return self.pangolin_id or self.key
 
@@ -522,7 +524,7 @@ class Snapshot:
     grants: tuple[Grant, ...] = ()
     failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     is_chosen: bool = False
-    secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
+    secrets: Mapping[Key, Secret] = field(default_factory=dict)
     unlisted: int = 0
     servers: Mapping[str, Server] = field(default_factory=dict)
     writes: Mapping[str, Writes] = field(default_factory=dict)
@@ -532,13 +534,13 @@ class Snapshot:
     unchosen_unreadable: tuple[Unreadable, ...] = ()
     gateway_classes: Mapping[str, str] = field(default_factory=dict)
     ingress_routes: tuple[IngressRoute, ...] = ()
-    traefik_services: Mapping[tuple[str, str], ProxyRule] = field(default_factory=dict)
+    traefik_services: Mapping[Key, ProxyRule] = field(default_factory=dict)
 
-    def sources_by_key(self) -> dict[tuple[str, str], Ingress]:
+    def sources_by_key(self) -> dict[Key, Ingress]:
         """Return a new index of `ingresses`."""
         return {source.key: source for source in self.ingresses}
 
-    def services_by_key(self) -> dict[tuple[str, str], Service]:
+    def services_by_key(self) -> dict[Key, Service]:
         """Return a new index of the Services, by namespace and name; empty if none were read."""
         return {(it.namespace, it.name): it for it in self.services or ()}
 
@@ -617,7 +619,7 @@ class Resource(HostOrPort):
         return own.filled_from(self.unmanaged)
 
     @property
-    def key(self) -> tuple[str, str]:
+    def key(self) -> Key:
         """Namespace and name."""
         return self.namespace, self.name
 
@@ -681,7 +683,7 @@ class Plan:
     next_change: str = ""
     # These say why and not what, so two plans do not differ by them.
     sources: tuple[SourceAccount, ...] = field(default=(), compare=False)
-    removal_reasons: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
+    removal_reasons: Mapping[Key, str] = field(default_factory=dict, compare=False)
     widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
     unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
@@ -698,6 +700,10 @@ class _RecordKey(Protocol):
 
     @property
     def key(self) -> tuple[str, Family]: ...
+
+
+# Sorts planned or live DNS records by host, address family and address.
+RECORD_ORDER = attrgetter("key", "ip")
 
 
 def record_id(record: _RecordKey) -> str:

@@ -239,8 +239,7 @@ def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
 def lets_everyone_in(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules let about every visitor skip the login."""
     allowing = [it for it in reached(rules) if it.action == ALLOW]
-    ranges = (it.value for it in allowing if it.match == "cidr")
-    return any(it.concerns_everyone for it in allowing) or _is_vast(ranges)
+    return any(it.concerns_everyone for it in allowing) or _is_vast(allowing)
 
 
 def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
@@ -273,11 +272,12 @@ def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
         return False
     opening = [rule for rule in rules if rule.action != DENY]
     is_open = any(rule.match == "path" or rule.concerns_everyone for rule in opening)
-    return not is_open and not _is_vast(rule.value for rule in opening if rule.match == "cidr")
+    return not is_open and not _is_vast(opening)
 
 
-def _is_vast(ranges: Iterable[str]) -> bool:
-    """Say whether ranges name an eighth of the addresses of an IP version, or cannot be read."""
+def _is_vast(rules: Iterable[AccessRule]) -> bool:
+    """Say whether the ranges of rules name an eighth of an IP version, or cannot be read."""
+    ranges = (it.value for it in rules if it.match == "cidr")
     try:
         # All public addresses of IPv6 are in an eighth, 2000::/3.
         return sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges) >= 1 / 8

@@ -211,6 +211,9 @@ class RecordEntry:
         return self.record.rpartition("/")[0]
 
 
+AnyEntry = HostEntry | RecordEntry
+
+
 @frozen
 class Bucket:
     """A sixteenth of the register, which is one ConfigMap.
@@ -266,10 +269,10 @@ class Register:
         """The digits of its ConfigMaps that could be read."""
         return (*self.buckets, *((ORGANISATION,) if self.known else ()))
 
-    def by_bucket(self) -> dict[str, list[HostEntry | RecordEntry]]:
+    def by_bucket(self) -> dict[str, list[AnyEntry]]:
         """Return the entries of each bucket that has any, by its digit; hosts come first."""
-        buckets: dict[str, list[HostEntry | RecordEntry]] = {}
-        entries: list[HostEntry | RecordEntry] = [*self.hosts.values(), *self.records.values()]
+        buckets: dict[str, list[AnyEntry]] = {}
+        entries: list[AnyEntry] = [*self.hosts.values(), *self.records.values()]
         for entry in entries:
             buckets.setdefault(bucket_of(entry.host), []).append(entry)
         return buckets

@@ -62,11 +62,15 @@ def _has(action: str, rules: Sequence[AccessRule]) -> bool:
     return any(rule.action == action for rule in rules)
 
 
+def _is_more_open(rule: AccessRule, other: AccessRule) -> bool:
+    return OPENNESS.index(rule.action) > OPENNESS.index(other.action)
+
+
 def _reordered(old: Rules, new: Rules) -> Iterator[str]:
     kept = [(rule, old.index(rule)) for rule in new if rule in old]
     for (first, was_first), (second, was_second) in combinations(kept, 2):
         is_turned = was_first > was_second
-        if is_turned and OPENNESS.index(first.action) > OPENNESS.index(second.action):
+        if is_turned and _is_more_open(first, second):
             yield f"{first.written} before {second.written}"
 
 
@@ -107,7 +111,7 @@ def _exception(gone: AccessRule, new: Rules, *, wants_login: bool) -> AccessRule
 
 def _without(rules: Rules, gone: AccessRule, new: Rules) -> Iterator[Rules]:
     """Yield lists without a rule, but with what the new rules leave of it."""
-    as_open = [it for it in new if OPENNESS.index(it.action) >= OPENNESS.index(gone.action)]
+    as_open = [it for it in new if not _is_more_open(gone, it)]
     # Its visitors get as far both before and after, if a new rule covers them all.
     if gone.action == DENY or any(it.covers(gone) for it in as_open):
         return
@@ -122,13 +126,13 @@ def _placed(rules: Rules, rule: AccessRule, above: Rules) -> Iterator[Rules]:
 
     An exception that waits stands in as a `pass`, so that its visitors fare as they did.
     """
-    exceptions = [it for it in above if OPENNESS.index(it.action) > OPENNESS.index(rule.action)]
+    exceptions = [it for it in above if _is_more_open(it, rule)]
     forms = [it if it in rules else it.behind_login for it in exceptions]
     missing = [it for it in dict.fromkeys(forms) if it not in rules and it != rule]
     earliest = max((rules.index(it) + 1 for it in forms if it in rules), default=0)
     latest = rules.index(rule) if rule in rules else len(rules)
     for at in range(earliest, latest + 1):
         # It gains nothing by overtaking a rule that is as strict.
-        overtakes = at < latest and OPENNESS.index(rules[at].action) > OPENNESS.index(rule.action)
+        overtakes = at < latest and _is_more_open(rules[at], rule)
         if overtakes or (at == latest and rule not in rules and rule.action == DENY):
             yield (*rules[:at], *missing, rule, *(it for it in rules[at:] if it != rule))
