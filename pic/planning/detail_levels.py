@@ -97,10 +97,9 @@ class _PlannedHosts:
         self._interned_access: dict[Access, Access] = {}
         self._resources = {it.host: it for it in plan.resources}
         # The digest of a widening covers protection that Pangolin's list does not show.
-        self._held_widenings = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
-        self._hosts_in_conflict = {
-            it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT
-        }
+        widened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
+        in_conflict = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
+        self._always_read = in_conflict | widened
 
     def level_needed(self, live: LiveResource) -> DetailLevel:
         """Return the detail level at which to read a live resource, so that the plan is right.
@@ -113,15 +112,17 @@ class _PlannedHosts:
         if live.offered:
             # Others made it, and `pic:takeOver` offers it to pic, which reports what it keeps.
             return DetailLevel.WHOLE
-        if planned and _replaces_whitelist_with_sso(planned, live):
-            return DetailLevel.WHOLE  # roles and users that others have set begin to count
+        gets_sso = planned and planned.spec.http.sso and not live.policy.sso
+        if gets_sso and live.policy.emails is not None:
+            # SSO replaces a whitelist, so roles and users that others have set begin to count.
+            return DetailLevel.WHOLE
         if not self._memory.is_confirmed(live.host):
             # The register is written first, and Pangolin may have refused the write.
             return DetailLevel.SETTINGS
-        if planned and not self._can_trust_register(planned, live):
-            return DetailLevel.SETTINGS
         if planned is None:
             return DetailLevel.PROTECTION  # the last look at its protection before it is removed
+        if not self._can_trust_register(planned, live):
+            return DetailLevel.SETTINGS
         # A block or a rule is too important to be taken from memory.
         is_restricted = live.spec.http.block_access or live.spec.access.rules
         return DetailLevel.RULES if is_restricted else DetailLevel.LIST
@@ -152,7 +153,7 @@ class _PlannedHosts:
         # the engine updates the host, and would undo an edit that pic has not read.
         if planned.held or entry.held:
             return False
-        if planned.host in self._held_widenings or planned.host in self._hosts_in_conflict:
+        if planned.host in self._always_read:
             return False
         policy = live.policy
         # A policy that several resources share in Pangolin, or a part that pic has failed to read,
@@ -162,10 +163,3 @@ class _PlannedHosts:
         if planned.spec.access.rules and policy.unread(Part.RULES):
             return False
         return not any(live.differences(planned))
-
-
-def _replaces_whitelist_with_sso(planned: Resource, live: LiveResource) -> bool:
-    """Say whether the plan turns SSO on for a host that now has an email whitelist and no SSO."""
-    if not planned.spec.http.sso:
-        return False
-    return live.policy.emails is not None and not live.policy.sso

@@ -5,15 +5,14 @@ ignored, does not get the host, or no longer asks for it.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 
 from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref, Stop
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, record_id
+from pic.model.plan import LiveResource, Plan, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.desired import Cause, Desired, by_source
 from pic.planning.ownership.inventory import Inventory
@@ -43,12 +42,14 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
     # An object that is `going`, which means being deleted, still shows what the host had.
     for live in (*inventory.ours, *inventory.going):
         http, entry = live.spec.http, request.memory.entry(live.host)
+        if not (resource := hosts.get(live.host)):
+            continue
+        if http.sso and not resource.spec.http.sso:
+            lost[live.host].add(SSO)
         # No annotation has asked for the block that pic sets during a hold.
-        if entry and entry.withheld and not entry.block_access:
-            http = replace(http, block_access=False)
-        if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
-            for name in _lost(http, resource.spec.http):
-                lost[live.host].add(name)
+        is_for_hold = entry and entry.withheld and not entry.block_access
+        if http.block_access and not (is_for_hold or resource.spec.http.block_access):
+            lost[live.host].add(BLOCK)
     new = [it for it in hosts.values() if it.tenants and not inventory.ours_for(it.host)]
     by_key = request.snapshot.sources_by_key() if lost or new else {}
     causes = {}
@@ -93,32 +94,24 @@ def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tup
     return tuple(entry for entry in entries if entry and not entry.gone and not entry.spec_hash)
 
 
-def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:
-    """Yield the annotations whose protection a host loses."""
-    if live.sso and not planned.sso:
-        yield SSO
-    if live.block_access and not planned.block_access:
-        yield BLOCK
-
-
 class _RemovalReasons:
     """Words why a live host or record is removed, from what has become of its sources."""
 
     def __init__(
         self, request: PlanRequest, ignored: Mapping[Key, Stop], refusals: Refusals
     ) -> None:
-        self._namespaces: Collection[str] = request.settings.namespaces
-        self._snapshot = request.snapshot
+        self._snapshot, self._settings = request.snapshot, request.settings
         # By source: why pic ignores all of it, and why pic refuses single hosts of it.
-        self._ignored, self._refusals, self._reads_kind = ignored, refusals, request.settings.reads
+        self._ignored, self._refusals = ignored, refusals
         self._ingresses = request.snapshot.sources_by_key()
 
     def reason(self, live: LiveResource) -> Cause:
         """Return why a live object is not planned: what has become of each of its sources."""
         if outside := self._unlisted_namespace(live.namespace):
             return outside
-        owners = [owner.about for owner in live.sources]
-        reasons = [self._of_source(it, partial(self._host_change, it.key, live)) for it in owners]
+        reasons = [
+            self._of_source(it.about, self._host_change(it.about.key, live)) for it in live.sources
+        ]
         kind = names.SERVICE if live.port else names.INGRESS
         return _joined(reasons) if reasons else Cause(f"no {kind} asks for the host")
 
@@ -128,29 +121,31 @@ class _RemovalReasons:
         if entry is None or kind not in names.SOURCE_KINDS:
             return Cause("no Ingress requests the record")
         about = Ref(kind, entry.namespace, name)
-        return self._unlisted_namespace(entry.namespace) or self._of_source(
-            about, partial(self._record_change, about.key, host)
+        stop = self._refusals.get(about.key, {}).get(host)
+        what = (
+            f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
         )
+        return self._unlisted_namespace(entry.namespace) or self._of_source(about, what)
 
     def _unlisted_namespace(self, namespace: str) -> Cause | None:
         """Return the cause "`pic:namespaces` does not list it"; None if pic reads the namespace."""
-        if not self._namespaces or namespace in self._namespaces:
+        if not self._settings.namespaces or namespace in self._settings.namespaces:
             return None
         return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
 
-    def _of_source(self, about: Ref, describe_change: Callable[[], str]) -> Cause:
+    def _of_source(self, about: Ref, change: str) -> Cause:
         """Return what has become of a source, such as "Ingress shop/web was deleted".
 
-        If the source still exists, `describe_change` returns the rest of the sentence, such as "no
-        longer has a rule for the host".
+        If the source still exists, `change` is the rest of the sentence, such as "no longer has a
+        rule for the host".
         """
         name, source = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Cause(f"no route asks for the host through {name} any more")
-        if not self._reads_kind(about.kind):
+        if not self._settings.reads(about.kind):
             return Cause(f"{wording.setting('sources')} does not list the kind of {name}")
         if source:
-            return Cause(f"{name} {describe_change()}", source.origin)
+            return Cause(f"{name} {change}", source.origin)
         return Cause(f"{name} {self._absence(about)}")
 
     def _absence(self, about: Ref) -> str:
@@ -171,26 +166,18 @@ class _RemovalReasons:
         """Return the words for why a source that still exists no longer gets a host or port."""
         if stop := self._ignored.get(key):
             return f"is ignored: {stop.message}"
-        stop = self._refusals.get(key, {}).get(live.host)
-        if stop:
+        if stop := self._refusals.get(key, {}).get(live.host):
             noun = "port" if live.port else "host"
             return f"cannot have the {noun}: {stop.message}"
         return "no longer lists the port" if live.port else "no longer has a rule for the host"
-
-    def _record_change(self, key: Key, host: str) -> str:
-        """Return the words for why a source that still exists no longer gets a DNS record."""
-        stop = self._refusals.get(key, {}).get(host)
-        return (
-            f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
-        )
 
 
 def with_routes(resource: Resource, desired: Desired, sources: Mapping[Key, Ingress]) -> Resource:
     """Return a host behind a Gateway with its routes as owners, so that a message names those."""
     if all(it.kind != names.GATEWAY for it in resource.owners):
         return resource
-    keys = (it.key for it in desired.behind_proxy.get(resource.host, ()))
-    routes = tuple(sources[key].owner for key in keys if key in sources)
+    named = desired.behind_proxy.get(resource.host, ())
+    routes = tuple(sources[it.key].owner for it in named if it.key in sources)
     return replace(resource, owners=routes or resource.owners)
 
 
@@ -206,8 +193,7 @@ def unasked(
         ingresses: All sources, by namespace and name.
         lost_names: The annotations that would ask for that protection, such as `SSO` and `BLOCK`.
     """
-    keys = [owner.about.key for owner in resource.owners]
-    sources = [ingresses[key] for key in keys if key in ingresses]
+    sources = [source for it in resource.owners if (source := ingresses.get(it.about.key))]
     cause = _joined(
         _annotation_in_words(ingress, name)
         for name in sorted(lost_names, reverse=True)
@@ -250,10 +236,9 @@ def dropped(
     is_implied = (
         entry.login_by_default or access.roles or access.users or access.pass_through.provider
     )
-    # Whether the entry proves that an annotation was there. For those not listed, such as a lock's,
-    # it always does.
-    surely_had = {SSO: entry.sso and not is_implied, BLOCK: False}
-    if ingress is None or ingress.route or not all(surely_had.get(it, True) for it in lost_names):
+    # The entry proves that a lock had an annotation. For a block or an implied login it does not.
+    is_unproven = BLOCK in lost_names or (SSO in lost_names and (is_implied or not entry.sso))
+    if ingress is None or ingress.route or is_unproven:
         return ""
     keys = [f"{annotations.PREFIX}{it}" for it in lost_names]
     if any(key in ingress.annotations for key in keys):

@@ -8,7 +8,7 @@ from operator import attrgetter
 from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource, TunnelRef
 from pic.model.register import HostEntry
@@ -33,14 +33,14 @@ class Inventory:
     def __init__(self, live: Iterable[LiveResource], memory: Memory) -> None:
         self._memory = memory
         self.adopt = memory.ownership.adopt
-        self.owner_kinds: dict[tuple[str, str], OwnerKind] = {}
+        self.owner_kinds: dict[Key, OwnerKind] = {}
         # Each of these dicts is keyed by host, except `_foreign_by_key`. `_add` fills them.
         self._ours: dict[str, list[LiveResource]] = defaultdict(list)
         self._ours_or_adoptable: list[LiveResource] = []
         self._earlier: dict[str, list[LiveResource]] = defaultdict(list)
         self._predecessors: dict[str, list[LiveResource]] = defaultdict(list)
         self._foreign: dict[str, list[LiveResource]] = defaultdict(list)
-        self._foreign_by_key: dict[tuple[str, str], LiveResource] = {}
+        self._foreign_by_key: dict[Key, LiveResource] = {}
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
         for resource in sorted(live, key=_KEY):
             kind = memory.kind_of(resource)
@@ -54,17 +54,17 @@ class Inventory:
         over. `USABLE` is `OWN_KINDS` plus `EARLIER`, the stack in `pic:adoptFrom`. `PREDECESSOR` is
         the Go controller that pic replaces, and `self.adopt` allows taking over its objects.
         """
-        if live.going and (kind in USABLE or (self.adopt and kind is OwnerKind.PREDECESSOR)):
-            self._going[live.host].append(live)
+        is_adoptable = self.adopt and kind is OwnerKind.PREDECESSOR
+        if kind in USABLE or (live.going and is_adoptable):
             self._ours_or_adoptable.append(live)
-            return
+            if live.going:
+                self._going[live.host].append(live)
+                return
         self.owner_kinds[live.key] = kind
         if kind in OWN_KINDS:
             self._ours[live.host].append(live)
-            self._ours_or_adoptable.append(live)
         elif kind is OwnerKind.EARLIER:
             self._earlier[live.host].append(live)
-            self._ours_or_adoptable.append(live)
         elif kind is OwnerKind.PREDECESSOR:
             self._predecessors[live.host].append(live)
         else:
@@ -72,7 +72,7 @@ class Inventory:
             self._foreign_by_key[live.key] = live
 
     @cached_property
-    def _owned(self) -> Mapping[tuple[str, str], list[LiveResource]]:
+    def _owned(self) -> Mapping[Key, list[LiveResource]]:
         """The live objects by the key of each source that owns them. Few plans need this index."""
         owned = defaultdict(list)
         for live in (it for it in self._ours_or_adoptable if it.host):
@@ -141,7 +141,7 @@ class Inventory:
         """Return our live objects for a host."""
         return self._ours.get(host, [])
 
-    def owned_by(self, ingress: tuple[str, str]) -> list[LiveResource]:
+    def owned_by(self, ingress: Key) -> list[LiveResource]:
         """Return the live objects that a source owns: ours, and those of `pic:adoptFrom`.
 
         Args:
@@ -168,12 +168,19 @@ class Inventory:
         foreign: list[LiveResource] = [*self._foreign.get(host, ()), *predecessors]
         return foreign[0] if foreign else self.unadopted_for(host, adopted)
 
-    def stack_of(self, key: tuple[str, str]) -> str:
+    def stack_of(self, key: Key) -> str:
         """Return how a message names the stack of a foreign object, as far as its labels tell."""
         live = self._foreign_by_key.get(key)
-        return (live and _stack_in_words(live, self._memory.ownership.stack)) or "another stack"
+        if live is None:
+            return "another stack"
+        label = live.labels.get(names.STACK_LABEL, "")
+        if label == self._memory.ownership.stack:
+            # A stack that was made a second time, elsewhere, has the same name as ours.
+            stack_id = live.labels.get(names.STACK_ID_LABEL, "")
+            return f"another stack with the name {label} and the id {stack_id}"
+        return f"stack {label}" if label else "another stack"
 
-    def earlier_name(self, key: tuple[str, str]) -> str:
+    def earlier_name(self, key: Key) -> str:
         """Return the name that this stack may have had when it made a foreign object; else empty.
 
         `key` is the object's namespace and name. After a rename, our objects look like another
@@ -181,8 +188,7 @@ class Inventory:
         """
         if self.owner_kinds.get(key) is not OwnerKind.OTHER_STACK:
             return ""
-        live = self._foreign_by_key.get(key)
-        return self._memory.earlier_name(live) if live else ""
+        return self._memory.earlier_name(self._foreign_by_key[key])
 
     def of_other_stacks(self, host: str) -> list[LiveResource]:
         """Return the objects for a host that bear the label of another stack."""
@@ -222,7 +228,7 @@ class Inventory:
         # way to take the host of another namespace.
         return [*self.ours_for(host), *self.adoptable(host, claimants), *self.going_for(host)]
 
-    def taken_over(self, host: str, key: tuple[str, str]) -> list[LiveResource]:
+    def taken_over(self, host: str, key: Key) -> list[LiveResource]:
         """Return the object that a planned host takes over, as a list; empty if there is none.
 
         It has the planned key, and comes from the stack in `pic:adoptFrom` or from the Go
@@ -244,16 +250,6 @@ class Inventory:
         predecessors = self.predecessors_for(host) if self.adopt else []
         candidates = [*self._earlier.get(host, ()), *predecessors]
         return next((live for live in candidates if live != adopted), None)
-
-
-def _stack_in_words(live: LiveResource, own_label: str) -> str:
-    """Return how a message names the stack of an object; empty if it has no stack label."""
-    label = live.labels.get(names.STACK_LABEL, "")
-    if label == own_label:
-        # A stack that was made a second time, elsewhere, has the same name as ours.
-        stack_id = live.labels.get(names.STACK_ID_LABEL, "")
-        return f"another stack with the name {label} and the id {stack_id}"
-    return label and f"stack {label}"
 
 
 def _by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:

@@ -6,8 +6,8 @@ from fnmatch import fnmatchcase
 
 from pic.core.frozen import frozen
 from pic.model.register import (
+    AnyEntry,
     HostEntry,
-    RecordEntry,
 )
 from pic.settings.parse import Settings, Tenants
 
@@ -63,7 +63,7 @@ class Limits:
         """Say whether a namespace is a preview environment, in which no removal counts."""
         return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
 
-    def is_of_preview(self, entry: HostEntry | RecordEntry) -> bool:
+    def is_of_preview(self, entry: AnyEntry) -> bool:
         """Say whether only preview environments own a host or a record.
 
         Those are the namespaces that match `pic:ephemeral`.

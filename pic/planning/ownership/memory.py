@@ -6,7 +6,7 @@ labels of an object decide (docs/safety.md). The module also has `PlanRequest`, 
 planning.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -14,12 +14,14 @@ from enum import StrEnum
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
+from pic.model.ingress import Key
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.policy import OPEN
 from pic.model.published import Known
 from pic.model.register import (
     AWAITED,
     INFERRED,
+    AnyEntry,
     HostEntry,
     RecordEntry,
     Register,
@@ -188,8 +190,8 @@ class Memory:
     register: Register = NO_REGISTER
     stored: Register = NO_REGISTER
     strict: bool = False
-    hosts: Mapping[tuple[str, str], str] = field(default_factory=dict)
-    earlier_keys: frozenset[tuple[str, str]] | None = None
+    hosts: Mapping[Key, str] = field(default_factory=dict)
+    earlier_keys: frozenset[Key] | None = None
     now: str = ""
     other_stacks: OtherStacks | None = None
     keeps_hashes: bool = False
@@ -259,8 +261,7 @@ class Memory:
         if self.has_new_id:
             return ""
         ids = {bucket.stack_id for bucket in self.stored.buckets.values()}
-        others = ids - {"", self.ownership.stack_id}
-        return next(iter(sorted(others)), "")
+        return min(ids - {"", self.ownership.stack_id}, default="")
 
     def entry(self, host: str) -> HostEntry | None:
         """Return the entry of a host that exists or is still reserved; else None.
@@ -290,7 +291,7 @@ class Memory:
         )
         return max(protected, key=_recency, default=None)
 
-    def remembers_protection(self, entry: HostEntry | RecordEntry) -> bool:
+    def remembers_protection(self, entry: AnyEntry) -> bool:
         """Say whether an entry has a protection that pic still remembers after the removal.
 
         pic remembers it for 30 days, but not for DNS records or preview environments.
@@ -304,7 +305,7 @@ class Memory:
             and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.protects))
         )
 
-    def remembers_approvals(self, entry: HostEntry | RecordEntry) -> bool:
+    def remembers_approvals(self, entry: AnyEntry) -> bool:
         """Say whether an entry has approvals at a proxy. They last 30 days after a removal."""
         has_approvals = isinstance(entry, HostEntry) and bool(entry.shared)
         return has_approvals and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
@@ -372,7 +373,7 @@ class Memory:
             hosts[host] = replace(hosts[host], moved_from=hosts[host].namespace)
         return replace(self, register=replace(self.register, hosts=hosts))
 
-    def is_unexpired(self, entry: HostEntry | RecordEntry) -> bool:
+    def is_unexpired(self, entry: AnyEntry) -> bool:
         """Say whether the host or record of an entry exists, or is still reserved."""
         return not expired(entry.gone, self.now, self.limits.move_after)
 
@@ -457,7 +458,7 @@ class Memory:
         return OwnerKind.OURS if is_ours else OwnerKind.STRANGER
 
 
-def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool, bool]:
+def _recency(entry: AnyEntry) -> tuple[bool, bool, datetime, bool, bool]:
     """Return a sort key that is highest for the entry of the stack that had a name last.
 
     In this order, it prefers an entry that is not gone, one that lost no conflict, the later
@@ -489,13 +490,24 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     complete = _with_visibility(_with_state(register, snapshot), snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
+    # Register and state can disagree on the host of an object, for example if the register is from
+    # an old backup. The state comes last, so it wins.
+    deployed = snapshot.state.hosts if snapshot.state else ()
+    host_by_object = {it.key: it.host for it in (*complete.hosts.values(), *deployed)}
+    if adopted:
+        # The stack in `pic:adoptFrom` supplies the entries that this stack lacks.
+        complete = replace(
+            complete,
+            hosts={**adopted.hosts, **complete.hosts},
+            records={**adopted.records, **complete.records},
+        )
     return Memory(
         ownership,
         Limits(settings),
-        _with_role_names(_with_earlier_stack(complete, adopted), snapshot),
+        _with_role_names(complete, snapshot),
         register,
         strict=strict and bool(ownership.stack),
-        hosts=dict(_hosts_by_object(complete, snapshot)),
+        hosts=host_by_object,
         earlier_keys=frozenset(entry.key for entry in adopted.hosts.values()) if adopted else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
@@ -547,7 +559,12 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
         if is_stale and registered.key == deployed.key:
             hosts[deployed.host] = _narrowed(registered, deployed)
         else:
-            hosts[deployed.host] = _with_protection_of(registered, deployed)
+            hosts[deployed.host] = replace(
+                registered,
+                sso=registered.sso or deployed.sso,
+                block_access=registered.block_access or deployed.block_access,
+                access=registered.access.filled_from(deployed.access),
+            )
     records = {entry.record: entry for entry in state.records}
     records |= {**register.records, **state.carried.records}
     return replace(register, hosts=hosts, records=records)
@@ -572,17 +589,6 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
             sso, access = bool(live.spec.http.sso), live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)
-
-
-def _with_earlier_stack(register: Register, earlier: Register | None) -> Register:
-    """Return a register with the entries of the stack in `pic:adoptFrom` that it lacks."""
-    if earlier is None:
-        return register
-    return replace(
-        register,
-        hosts={**earlier.hosts, **register.hosts},
-        records={**earlier.records, **register.records},
-    )
 
 
 def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
@@ -616,27 +622,6 @@ def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     return replace(
         stale, sso=policy.sso, block_access=policy.blocked, access=access, role_ids=role_ids
     )
-
-
-def _with_protection_of(entry: HostEntry, other: HostEntry) -> HostEntry:
-    """Return an entry with the login, the block and the access of another entry added."""
-    return replace(
-        entry,
-        sso=entry.sso or other.sso,
-        block_access=entry.block_access or other.block_access,
-        access=entry.access.filled_from(other.access),
-    )
-
-
-def _hosts_by_object(
-    register: Register, snapshot: Snapshot
-) -> Iterator[tuple[tuple[str, str], str]]:
-    """Yield the key and the host of each object that the register or the state has."""
-    yield from ((entry.key, entry.host) for entry in register.hosts.values())
-    # The two can disagree, for example if the register is from an old backup. The state comes last,
-    # so it wins in a dict.
-    if snapshot.state:
-        yield from ((entry.key, entry.host) for entry in snapshot.state.hosts)
 
 
 def _bears_our_id(live: Iterable[LiveResource], ownership: Ownership) -> bool:

@@ -93,6 +93,11 @@ def without_idle_write(new: HostEntry, old: HostEntry | None) -> HostEntry:
     return new
 
 
+def backends_in_words(spec: Spec) -> str:
+    """Return the backends of a resource as a sorted list. Digests contain these words."""
+    return ", ".join(sorted(_backends(spec)))
+
+
 def _backends(spec: Spec) -> set[str]:
     """Return the backends of a resource, each as `address:port`."""
     return {f"{target.ip}:{target.port}" for target in spec.targets}

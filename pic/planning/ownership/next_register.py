@@ -12,11 +12,12 @@ from operator import attrgetter
 from pic.core.frozen import frozen
 from pic.model import serialise, unmanaged
 from pic.model.names import GATEWAY
-from pic.model.plan import LiveResource, Plan, Record, Resource, TunnelRef, record_id
+from pic.model.plan import LiveResource, Plan, Record, Resource, record_id
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
+    AnyEntry,
     Bucket,
     GoneBy,
     HostEntry,
@@ -129,11 +130,7 @@ class RegisterBuilder:
         if self.memory.stored.status in _UNREAD_STATUSES or not self.memory.ownership.stack:
             return None
         # A removed host may have no entry yet. It gets one that is built from its live object.
-        previous = {
-            **old.hosts,
-            **dict(self._entries_of_unregistered()),
-            **dict(self._entries_of_held_moves(resources)),
-        }
+        previous = {**old.hosts, **self._missing_entries(resources)}
         # A removed host keeps its protection in its entry, in case it comes back.
         for host in previous.keys() & self.removed_access:
             previous[host] = with_protection_by_others(previous[host], self.removed_access[host])
@@ -163,31 +160,29 @@ class RegisterBuilder:
         marks = self.marks.get(name, ())
         return entry if marks == entry.held else replace(entry, held=marks)
 
-    def _entries_of_held_moves(
-        self, resources: Mapping[str, Resource]
-    ) -> Iterator[tuple[str, HostEntry]]:
-        """Yield an entry for each host that has none, and is between two namespaces.
-
-        This run removes the host from its old namespace, and holds its move to the new one. Without
-        an entry to reserve the host, the new namespace would get it in the next run.
-        """
-        for live in self.inventory.ours if self.held else ():
-            old = self._unexpired(self.memory.register.hosts.get(live.host))
-            if old is None and live.host in self.held and live.host not in resources:
-                yield live.host, entry_of_live(live)
-
-    def _entries_of_unregistered(self) -> Iterator[tuple[str, HostEntry]]:
-        """Yield an entry for each removed host that has none, because the register was lost."""
-        for host in self.removed_access.keys() - self.memory.register.hosts.keys():
+    def _missing_entries(self, resources: Mapping[str, Resource]) -> dict[str, HostEntry]:
+        """Return an entry for each host that this run removes, and that has none."""
+        registered, entries = self.memory.register.hosts, {}
+        # The register was lost.
+        for host in self.removed_access.keys() - registered:
             if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
-                yield host, entry
+                entries[host] = entry
+        # The host is between two namespaces, because its move is held. Without an entry to reserve
+        # it, the new namespace would get it in the next run.
+        for live in self.inventory.ours if self.held else ():
+            old = self._unexpired(registered.get(live.host))
+            if old is None and live.host in self.held and live.host not in resources:
+                entries[live.host] = entry_of_live(live)
+        return entries
 
     def _host_entry(self, resource: Resource) -> HostEntry:
         """Return the entry for a planned host, still without its time and its serial."""
         host, spec = resource.host, resource.spec
-        # The old entry matters only for a held host, which is declared as it is live.
-        old = self.memory.register.hosts.get(host) if resource.held else None
-        sso, block = self._login_and_block(resource)
+        registered, lives = self.memory.register.hosts.get(host), self.inventory.ours_for(host)
+        # A held host is declared as it is live, so its old entry has to complete the new one.
+        old = registered if resource.held else None
+        sso, block = self._login_and_block(resource, old, lives)
+        gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
         set_by_others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
         # among the protection that others have set.
@@ -202,38 +197,35 @@ class RegisterBuilder:
             old.tunnel if old else tunnel_of(resource),
             sso,
             block,
-            spec_hash=self._spec_hash(resource) if self.memory.keeps_hashes else "",
+            spec_hash=self._spec_hash(resource, registered, lives),
             access=spec.access.in_force,
             tenants=self._tenants(resource, old),
             # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._role_ids(host, spec.access.roles or ()),
             unmanaged=replace(set_by_others, enabled=False) if is_disabled else set_by_others,
-            former_uid=self._former_uid(resource),
+            former_uid=_former_uid(resource, registered, lives),
             shared=resource.shared,
             proxy=resource.proxy,
             login_by_default=sso and host in self.default_logins,
-            gateways=self._gateways(resource),
-            last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
+            gateways=old.gateways if old and old.gateways else gateways,
+            last_move=moves.recorded(resource, lives, self.memory),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
-        if (
-            old
-            and serialise.deployed_hash(old.spec_hash)
-            and serialise.deployed_hash(entry.spec_hash)
-        ):
+        if old and all(serialise.deployed_hash(it.spec_hash) for it in (old, entry)):
             return self._without_edits(entry, old, resource)
         return entry
 
-    def _login_and_block(self, resource: Resource) -> tuple[bool, bool]:
+    def _login_and_block(
+        self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
+    ) -> tuple[bool, bool]:
         """Return whether the entry of a planned host has a login, and whether it has a block."""
         sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
         # A held object of an operator keeps its live login and block. With the Integration API
         # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. The plan
         # also decides for a withheld host, since pic has set its live block only for the hold.
-        old = self.memory.register.hosts.get(resource.host)
         if resource.held and not (self.memory.keeps_hashes or (old and old.withheld)):
-            for live in self.inventory.ours_for(resource.host):
+            for live in lives:
                 sso |= bool(live.spec.http.sso)
                 block |= bool(live.spec.http.block_access)
         # `keeps_protection` means that the installed CRD has no fields for login and block. The
@@ -286,26 +278,6 @@ class RegisterBuilder:
             return ()
         return tuple(sorted({*old.owners, *self.approved_owners.get(resource.host, ())}))
 
-    def _gateways(self, resource: Resource) -> tuple[str, ...]:
-        """Return the Gateways that a host is published through; the old ones for a kept host."""
-        old = self.memory.register.hosts.get(resource.host)
-        if resource.held and old and old.gateways:
-            return old.gateways
-        return tuple(sorted(self.gateways.get((resource.namespace, resource.host), ())))
-
-    def _former_uid(self, resource: Resource) -> str:
-        """Return the uid of the object that a host's new object replaces; empty if there is none.
-
-        pic writes the register before a move. From then on the entry names the new object, and only
-        this uid proves that the old one is this stack's too.
-        """
-        lives = self.inventory.ours_for(resource.host)
-        # A resource in Pangolin moves in place. Only an operator's object is replaced.
-        if former := [it for it in lives if it.key != resource.key and not it.kind.moves_in_place]:
-            return former[0].uid
-        old = self.memory.register.hosts.get(resource.host)
-        return old.former_uid if old and old.key == resource.key else ""
-
     def _withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
         """Return the entry of a withheld host. It has the approved protection, not the deployed.
 
@@ -323,12 +295,6 @@ class RegisterBuilder:
             sso=approved.sso and not earlier_by_others.sso,
             blocked=approved.blocked and not earlier_by_others.blocked,
         )
-        set_by_others = replace(
-            unmanaged.of(approved, set_by_pic),
-            enabled=approved.enabled,
-            sso=approved.sso and earlier_by_others.sso,
-            blocked=approved.blocked and earlier_by_others.blocked,
-        )
         return replace(
             entry,
             sso=set_by_pic.sso,
@@ -337,7 +303,7 @@ class RegisterBuilder:
             # This hash matches no plan, so each run reads the host again.
             spec_hash=entry.spec_hash and serialise.UNSETTLED,
             role_ids=self._role_ids(entry.host, approved.roles if access.roles else ()),
-            unmanaged=entry.unmanaged if is_live else set_by_others,
+            unmanaged=entry.unmanaged if is_live else _set_by_others(approved, set_by_pic),
             withheld=True,
         )
 
@@ -350,16 +316,18 @@ class RegisterBuilder:
         ids = tuple(self.role_ids.get(name) or known.get(name, 0) for name in roles)
         return ids if any(ids) else ()
 
-    def _spec_hash(self, resource: Resource) -> str:
+    def _spec_hash(
+        self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
+    ) -> str:
         """Return the hash of a planned resource, by which a later run can skip reading the host.
 
         If the host must be read in every run, the result is `UNSETTLED`, which matches no resource.
         """
-        old = self.memory.register.hosts.get(resource.host)
+        if not self.memory.keeps_hashes:
+            return ""
         if old and serialise.is_of_old_release(old.spec_hash) and resource.host in self.held:
             # The old hash tells the next run why the host is held.
             return old.spec_hash
-        lives = self.inventory.ours_for(resource.host)
         # A hash cannot vouch for a host that uses a shared policy of Pangolin, whose access is
         # unknown (`why`), or that has a second resource (`ambiguity`).
         if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
@@ -370,12 +338,9 @@ class RegisterBuilder:
         """Yield the id and the entry of each planned DNS record, still without time and serial."""
         for name, record in records.items():
             old = self.memory.register.records.get(name)
+            namespace, source = (old.namespace, old.source) if old else ("", "")
             if record.owners:
                 namespace, source = record.owners[0].namespace, record.owners[0].entry
-            elif old:
-                namespace, source = old.namespace, old.source
-            else:
-                namespace, source = "", ""
             # This is the ingress class or the Gateway that the record has its address from.
             proxy = record.proxy
             # After an Ingress changes its class, its status has the old controller's address for a
@@ -398,20 +363,24 @@ class RegisterBuilder:
                 continue
             before = self._unexpired(old.get(name))
             if name in self.approved:
-                yield name, self._with_new_serial(self._with_time_and_serial(before, entry), before)
+                dated = self._with_time_and_serial(before, entry)
+                serial = max(dated.serial, before.serial + 1 if before else 1)
+                yield name, replace(dated, serial=serial)
             elif name in self.held:
                 # The digest that this run prints covers time and serial, so both must stay.
-                dated = before or self._expired_entry(entry) or entry
-                yield name, replace(entry, since=dated.since, serial=dated.serial)
+                last = before or self._expired_entry(entry) or entry
+                yield name, replace(entry, since=last.since, serial=last.serial)
             else:
                 yield name, self._with_time_and_serial(before, entry)
         for name, entry in old.items():
-            if name in self.untouched:
+            if name in self.untouched or (entry.gone and name not in new):
                 yield name, entry
             elif name not in new:
-                yield name, self._gone(entry, reasons.get(name, GoneBy.PIC))
+                # The serial stays, or the digest that this run prints would be void at once.
+                gone_by = reasons.get(name, GoneBy.PIC)
+                yield name, replace(entry, gone=self.memory.now, gone_by=gone_by)
 
-    def _expired_entry(self, entry: HostEntry | RecordEntry) -> HostEntry | None:
+    def _expired_entry(self, entry: AnyEntry) -> HostEntry | None:
         """Return the last entry of a host that comes back after its reservation ended, or None."""
         is_back = isinstance(entry, HostEntry) and not self.inventory.ours_for(entry.host)
         return self.memory.last_entry(entry.host) if is_back else None
@@ -436,20 +405,7 @@ class RegisterBuilder:
         is_same = content_of(new) == content_of(old)
         if is_same and old.since and old.serial and _unversioned(new) == _unversioned(old):
             return old
-        dated = replace(new, since=since, serial=serial)
-        return dated if is_same else self._with_new_serial(dated, dated)
-
-    @staticmethod
-    def _with_new_serial(entry: Entry, before: Entry | None) -> Entry:
-        """Return an entry with a serial above that of `before`, which voids its old digests."""
-        return replace(entry, serial=max(entry.serial, before.serial + 1 if before else 1))
-
-    def _gone(self, entry: Entry, gone_by: GoneBy) -> Entry:
-        """Return an entry marked as gone, with the time and the cause of its first removal."""
-        if entry.gone:
-            return entry
-        # The serial stays, or the digest that this run prints would be void at once.
-        return replace(entry, gone=self.memory.now, gone_by=gone_by)
+        return replace(new, since=since, serial=serial if is_same else serial + 1)
 
     def _with_buckets(
         self, hosts: Mapping[str, HostEntry], records: Mapping[str, RecordEntry]
@@ -467,38 +423,26 @@ class RegisterBuilder:
         kept_records: dict[str, RecordEntry] = {}
         buckets: dict[str, Bucket] = {}
         for digit in BUCKETS:
-            bucket = stored.buckets.get(digit)
-            bucket_hosts, bucket_records = new_hosts.get(digit, {}), new_records.get(digit, {})
-            unchanged = (bucket_hosts, bucket_records) == (
-                old_hosts.get(digit, {}),
-                old_records.get(digit, {}),
+            bucket = stored.buckets.get(digit, Bucket())
+            bucket_hosts, bucket_records = new_hosts[digit], new_records[digit]
+            # This is the bucket with this stack's ids, as new as the state's copy. It also notes
+            # the URL of the Pi-hole that has its records.
+            current = Bucket(
+                self.settings.stack_id or bucket.stack_id,
+                self.cluster_id,
+                max(bucket.serial, self.serials.get(digit, 0)),
+                (self.pihole or bucket.pihole) if bucket_records else bucket.pihole,
             )
-            # A bucket also notes the URL of the Pi-hole that has its records.
-            stored_pihole = bucket.pihole if bucket else ""
-            pihole = (self.pihole or stored_pihole) if bucket_records else stored_pihole
-            unchanged = unchanged and pihole == stored_pihole
-            if bucket is None or not unchanged or not self._is_current(digit, bucket):
-                bucket_hosts, bucket_records = (
-                    self._without_expired(bucket_hosts),
-                    self._without_expired(bucket_records),
-                )
-                bucket = replace(self._renewed(digit, bucket or Bucket()), pihole=pihole)
+            is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
+            if not is_same or current != stored.buckets.get(digit):
+                bucket_hosts = self._without_expired(bucket_hosts)
+                bucket_records = self._without_expired(bucket_records)
+                bucket = replace(current, serial=current.serial + 1)
             if bucket_hosts or bucket_records:
                 kept_hosts.update(bucket_hosts)
                 kept_records.update(bucket_records)
                 buckets[digit] = bucket
         return Register(RegisterStatus.READ, kept_hosts, kept_records, buckets)
-
-    def _is_current(self, digit: str, bucket: Bucket) -> bool:
-        """Say whether a stored bucket has this stack's ids, and is as new as the state's copy."""
-        ids = (self.settings.stack_id or bucket.stack_id, self.cluster_id)
-        is_stale = bucket.serial < self.serials.get(digit, 0)
-        return (bucket.stack_id, bucket.cluster_id) == ids and not is_stale
-
-    def _renewed(self, digit: str, bucket: Bucket) -> Bucket:
-        """Return a bucket with this stack's ids and the next serial."""
-        serial = max(bucket.serial, self.serials.get(digit, 0)) + 1
-        return Bucket(self.settings.stack_id or bucket.stack_id, self.cluster_id, serial)
 
     def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
         """Return the entries that still matter: present, lately removed, protected or approved.
@@ -517,7 +461,20 @@ class RegisterBuilder:
         }
 
 
-def _unversioned(entry: HostEntry | RecordEntry) -> object:
+def _former_uid(resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]) -> str:
+    """Return the uid of the object that a host's new object replaces; empty if there is none.
+
+    pic writes the register before a move. From then on the entry names the new object, and only
+    this uid proves that the old one is this stack's too.
+    """
+    for live in lives:
+        # A resource in Pangolin moves in place. Only an operator's object is replaced.
+        if live.key != resource.key and not live.kind.moves_in_place:
+            return live.uid
+    return old.former_uid if old and old.key == resource.key else ""
+
+
+def _unversioned(entry: AnyEntry) -> object:
     """Return the values of the fields that may change without a new serial, such as role ids."""
     return attrgetter(*_UNVERSIONED)(entry) if isinstance(entry, HostEntry) else entry.proxy
 
@@ -528,22 +485,27 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
     guard can hold the host if it comes back without it.
     """
-    set_by_others = replace(
-        unmanaged.of(policy, entry.declared),
-        enabled=policy.enabled,
-        sso=policy.sso and not entry.sso,
-        blocked=policy.blocked and not entry.block_access,
-    )
+    set_by_others = _set_by_others(policy, entry.declared)
     # If pic has set rules, store the live ones, since someone may have added a `deny`.
     access = replace(entry.access, rules=policy.rules) if entry.access.rules else entry.access
     return replace(entry, access=access, unmanaged=OPEN if set_by_others == OPEN else set_by_others)
 
 
+def _set_by_others(policy: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
+    """Return the protection in `policy` that pic has not set, with its login and its block."""
+    return replace(
+        unmanaged.of(policy, own),
+        enabled=policy.enabled,
+        sso=policy.sso and not own.sso,
+        blocked=policy.blocked and not own.blocked,
+    )
+
+
 def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
     """Return entries grouped by the digit of their bucket."""
-    buckets: dict[str, dict[str, Entry]] = {}
+    buckets: dict[str, dict[str, Entry]] = {digit: {} for digit in BUCKETS}
     for name, entry in entries.items():
-        buckets.setdefault(bucket_of(entry.host), {})[name] = entry
+        buckets[bucket_of(entry.host)][name] = entry
     return buckets
 
 
@@ -579,30 +541,24 @@ def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ..
 def entry_of_live(live: LiveResource) -> HostEntry:
     """Return what pic would remember of a live object that no register has."""
     http = live.spec.http
-    # An owner's `entry` is its kind and name, such as `Ingress/web`.
-    source = live.owners[0].entry if live.owners else ""
     return HostEntry(
         live.host,
         live.namespace,
         live.name,
-        source,
-        _tunnel(live.spec.tunnel, live.namespace),
+        _first_source(live),
+        tunnel_of(live),
         sso=bool(http.sso),
         block_access=bool(http.block_access),
         access=live.spec.access.in_force,
     )
 
 
-def tunnel_of(resource: Resource) -> str:
+def tunnel_of(resource: Resource | LiveResource) -> str:
     """Return the namespace and the name of the tunnel of a resource; empty if it has none."""
-    return _tunnel(resource.spec.tunnel, resource.namespace)
+    tunnel = resource.spec.tunnel
+    return f"{tunnel.namespace or resource.namespace}/{tunnel.name}" if tunnel else ""
 
 
-def _tunnel(tunnel: TunnelRef | None, namespace: str) -> str:
-    """Return a tunnel as `namespace/name`, by default in the given namespace; empty for None."""
-    return f"{tunnel.namespace or namespace}/{tunnel.name}" if tunnel else ""
-
-
-def _first_source(resource: Resource) -> str:
+def _first_source(resource: Resource | LiveResource) -> str:
     """Return the first source of a resource, such as `Ingress/web`; empty if it has none."""
     return resource.owners[0].entry if resource.owners else ""

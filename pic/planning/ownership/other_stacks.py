@@ -11,7 +11,16 @@ from typing import Generic, TypeVar
 
 from pic.core.frozen import frozen
 from pic.model.plan import Snapshot
-from pic.model.register import Bucket, GoneBy, HostEntry, RecordEntry, Register, bucket_of, moment
+from pic.model.register import (
+    AnyEntry,
+    Bucket,
+    GoneBy,
+    HostEntry,
+    RecordEntry,
+    Register,
+    bucket_of,
+    moment,
+)
 from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
@@ -120,7 +129,7 @@ def other_stacks_of(
     return OtherStacks(others, snapshot.cluster_id, settings) if others else None
 
 
-def lost_conflict(entry: HostEntry | RecordEntry) -> bool:
+def lost_conflict(entry: AnyEntry) -> bool:
     """Say whether a stack removed a host or a record because another stack had it first.
 
     The register has no field for that, and uses values that occur in no other case. A host is noted

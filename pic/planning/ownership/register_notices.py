@@ -17,10 +17,28 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
     """Add the notices about the register of a run on the cluster."""
     # A plan from manifest files has no register to report on. Its snapshot has no `now`, which is
     # the API server's time.
-    if request.snapshot.now:
-        notices.put(
-            *_missing_notices(request), *_stale_notices(request), *_missing_id_notices(request)
+    if not request.snapshot.now:
+        return
+    notices.put(*_missing_notices(request))
+    stored, state = request.memory.stored, request.snapshot.state
+    serials = state.serials if state else {}
+    stale = {
+        digit
+        for digit, serial in serials.items()
+        if digit in stored.buckets and stored.buckets[digit].serial < serial
+    }
+    for digit in sorted(stale.union(stored.unreadable)):
+        message = (
+            f"part {digit} of the register is not what pic last wrote. pic completes it from the"
+            " state and the live hosts"
         )
+        notices.put(_notice(Reason.REGISTER_STALE, message))
+    if not request.settings.stack_id and stored.status is not RegisterStatus.UNSET:
+        message = (
+            "the stack has no id, so pic cannot tell it from another with its name:"
+            f" {wording.step(Init('stackId'))}"
+        )
+        notices.put(Notice(Reason.STACK_ID_MISSING, Ref("Setting", "", "stackId"), message))
 
 
 def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
@@ -28,10 +46,13 @@ def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
     memory, namespace = request.memory, register_namespace(request.settings)
     match memory.stored.status:
         case RegisterStatus.UNSET:
+            advice = f"set {wording.setting('registerNamespace')}"
+            if not wording.is_component():
+                advice = f"run {wording.command('init')}, or {advice}"
             yield _notice(
                 Reason.REGISTER_MISSING,
                 "no setting names a namespace for the register, so pic cannot remember who owns a"
-                f" host. To fix this, {_choose_namespace()}",
+                f" host. To fix this, {advice}",
             )
         case RegisterStatus.FORBIDDEN:
             yield _notice(
@@ -63,40 +84,6 @@ def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
             return
 
 
-def _stale_notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield a notice for each bucket that is damaged, or older than the state's copy."""
-    stored, state = request.memory.stored, request.snapshot.state
-    serials = state.serials if state else {}
-    stale = {
-        digit
-        for digit, serial in serials.items()
-        if digit in stored.buckets and stored.buckets[digit].serial < serial
-    }
-    for digit in sorted(stale | set(stored.unreadable)):
-        yield _notice(
-            Reason.REGISTER_STALE,
-            f"part {digit} of the register is not what pic last wrote. pic completes it from the"
-            " state and the live hosts",
-        )
-
-
-def _missing_id_notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield a notice if the stack has a register but no `pic:stackId`."""
-    if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
-        setting = Ref("Setting", "", "stackId")
-        message = (
-            "the stack has no id, so pic cannot tell it from another with its name:"
-            f" {wording.step(Init('stackId'))}"
-        )
-        yield Notice(Reason.STACK_ID_MISSING, setting, message)
-
-
 def _notice(reason: Reason, message: str) -> Notice:
     """Return a notice about the register as a whole."""
     return Notice(reason, Ref("Register", "", "register"), message)
-
-
-def _choose_namespace() -> str:
-    """Return the advice for how to set the namespace of the register."""
-    by_hand = f"set {wording.setting('registerNamespace')}"
-    return by_hand if wording.is_component() else f"run {wording.command('init')}, or {by_hand}"

@@ -26,11 +26,11 @@ def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> 
     to_clear = memory.access_to_clear(resource.host)
     if to_clear is NO_ACCESS:
         return to_clear
-    live_locks = live.policy.locks
+    removed: dict[str, Any] = dict.fromkeys(LOCKS.keys() - live.policy.locks)
     # The part `private` is removed once the host is a public resource in Pangolin.
-    is_removed = {"private": live.pangolin_id.public, **{it: it not in live_locks for it in LOCKS}}
-    already_removed: dict[str, Any] = {name: None for name in is_removed if is_removed[name]}
-    return replace(to_clear, **already_removed).without_parts_of(resource.spec.access)
+    if live.pangolin_id.public:
+        removed["private"] = None
+    return replace(to_clear, **removed).without_parts_of(resource.spec.access)
 
 
 def with_access_cleared(
