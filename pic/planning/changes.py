@@ -12,16 +12,17 @@ import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
-from typing import NamedTuple, TypeGuard
+from typing import TypeGuard
 
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.access import NAMES
 from pic.model.backends import Backend
-from pic.model.ingress import Owner
+from pic.model.ingress import Key, Owner
 from pic.model.notices import Held, acknowledging, digest_of
 from pic.model.plan import (
+    RECORD_ORDER,
     Family,
     FieldChange,
     LiveRecord,
@@ -90,40 +91,27 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
     """
     if live is None:
         return RecordChanges(planned_count=len(planned))
-    planned_keys = {record.key for record in planned}
     # Pi-hole keeps its records in a plain list, so the same line may occur twice.
     unique = set(markers.managed_records(live, set(map(record_id, planned))))
-    ours = sorted(unique, key=_record_order)
-    live_keys = {record.key for record in ours}
-    ordered = sorted(planned, key=_record_order)
+    ours, ordered = sorted(unique, key=RECORD_ORDER), sorted(planned, key=RECORD_ORDER)
+    by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
+    for record in ours:
+        by_key.setdefault(record.key, []).append(record)
+    # An interrupted update leaves the old address next to the new one, so check all of them.
+    updated = tuple(
+        RecordUpdate(record, outdated[0])
+        for record in ordered
+        if (outdated := [it for it in by_key.get(record.key, ()) if it.is_outdated(record.ip)])
+    )
+    planned_keys = {record.key for record in planned}
     return RecordChanges(
-        live_count=len(ours),
-        planned_count=len(planned),
-        created=tuple(record for record in ordered if record.key not in live_keys),
-        updated=tuple(_record_updates(ordered, ours)),
+        len(ours),
+        len(planned),
+        created=tuple(record for record in ordered if record.key not in by_key),
+        updated=updated,
         removed=tuple(record for record in ours if record.key not in planned_keys),
         compared=True,
     )
-
-
-def _record_updates(
-    planned: Sequence[Record], ours: Sequence[LiveRecord]
-) -> Iterator[RecordUpdate]:
-    """Yield an update for each planned DNS record that is live with an outdated address."""
-    by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
-    for live in ours:
-        by_key.setdefault(live.key, []).append(live)
-    for record in planned:
-        # An interrupted update leaves the old address next to the new one, so check all of them.
-        for live in by_key.get(record.key, ()):
-            if live.is_outdated(record.ip):
-                yield RecordUpdate(record, live)
-                break
-
-
-def _record_order(record: Record | LiveRecord) -> tuple[str, Family, str]:
-    """Return the sort key of a DNS record: its host, its address family and its address."""
-    return *record.key, record.ip
 
 
 _FIELDS_EXCEPT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
@@ -251,37 +239,6 @@ class Weakening:
         return self.resource.host
 
 
-NO_RECORD_CHANGES = RecordChanges()
-
-
-class Noun(NamedTuple):
-    """A noun for messages, in the singular and in the plural."""
-
-    one: str
-    many: str
-
-
-HOSTS, DNS_RECORDS = Noun("host", "hosts"), Noun("DNS record", "DNS records")
-
-
-@frozen
-class PartOfChanges:
-    """The counts of either the hosts or the DNS records, which the guard limits separately.
-
-    Attributes:
-        live_count: How many hosts or records are live and ours.
-        planned_count: How many the plan has.
-        removals: The hosts or records that would be removed or moved, as a refusal lists them.
-        moves: Whether some of the removals are moves to another namespace.
-    """
-
-    noun: Noun
-    live_count: int
-    planned_count: int
-    removals: tuple[str, ...]
-    moves: bool = False
-
-
 @frozen
 class Changes:
     """Everything that would change, each part sorted by host.
@@ -323,11 +280,11 @@ class Changes:
     other_stack_id: str = ""
     held: tuple[Held, ...] = ()
     register: tuple[str, ...] = ()
-    records: RecordChanges = NO_RECORD_CHANGES
+    records: RecordChanges = field(default_factory=RecordChanges)
     going: tuple[LiveResource, ...] = ()
     waiting: tuple[Waiting, ...] = ()
     # These say why and not what, so changes do not differ by them.
-    removal_reasons: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
+    removal_reasons: Mapping[Key, str] = field(default_factory=dict, compare=False)
     widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
     same_marker_stack: str = ""
     missing_namespace: str = ""
@@ -399,7 +356,7 @@ class Changes:
     @property
     def earlier_digest(self) -> str:
         """The digest of releases before 0.3, which names the removals, moves and weakenings."""
-        content: serialise.Json = {
+        content: Json = {
             "stack": self.stack,
             "cluster": self.cluster_id,
             "removed": [[live.host, *live.key] for live in self.removed],
@@ -412,27 +369,6 @@ class Changes:
             content["records"] = [[live.host, live.ip] for live in self.records.removed]
         text = json.dumps(content, sort_keys=True)
         return hashlib.sha256(text.encode()).hexdigest()[:DIGEST_LENGTH]
-
-    @property
-    def parts(self) -> tuple[PartOfChanges, ...]:
-        """Two summaries for the guard's limits: one of the hosts, and one of the DNS records.
-
-        Each says how many are live, how many are planned, and which are removed or moved.
-        """
-        removed_or_moved = [it.host for it in self.removed] + [it.live.host for it in self.moved]
-        removed_records = tuple(f"{live.host} ({live.ip})" for live in self.records.removed)
-        return (
-            PartOfChanges(
-                HOSTS,
-                self.live_count,
-                self.planned_count,
-                tuple(removed_or_moved),
-                bool(self.moved),
-            ),
-            PartOfChanges(
-                DNS_RECORDS, self.records.live_count, self.records.planned_count, removed_records
-            ),
-        )
 
     @property
     def acknowledge_all(self) -> str:
@@ -466,178 +402,125 @@ def between(
         memory: What pic remembers, and so which live objects are ours.
         owner_references: Whether pic declares objects with ownerReferences.
     """
-    failures = snapshot.failures.get(stack, {})
     inventory = Inventory(snapshot.live, memory)
-    comparison = _Comparison(snapshot, plan, inventory, memory, owner_references=owner_references)
-    changes = comparison.changes(stack, snapshot.cluster_id)
-    return replace(
-        changes,
+    # This leaves out the objects that Kubernetes is deleting.
+    ours = {live.key: live for live in inventory.ours}
+    # To adopt is to take over a live object that the stack does not own yet. `owner_kinds` has the
+    # key of every live object. Without one, the resource is created.
+    adopting = {it.key for it in plan.resources if it.adopts} - ours.keys()
+    adopting &= inventory.owner_kinds.keys()
+    adopted = {live.key: live for live in snapshot.live if live.key in adopting}
+    # Once pic takes over an object of the stack in `pic:adoptFrom`, the object counts as ours.
+    of_earlier_stack = sum(inventory.owner_kinds[it] is OwnerKind.EARLIER for it in adopted)
+
+    existing = ours | adopted
+    declared = [it if owner_references else replace(it, owners=()) for it in plan.resources]
+    new = [it for it in declared if it.key not in existing]
+    unplanned = ours.keys() - {it.key for it in plan.resources}
+    moved = tuple(_moves(new, inventory, unplanned))
+    moved_hosts = {move.resource.host for move in moved}
+    removed = [ours[key] for key in unplanned - {move.live.key for move in moved}]
+    records = record_changes(snapshot.records, plan.records)
+    # A removed object whose host also has a held change gets the reason of that hold.
+    why_held = {change.host: change.reason for change in plan.held}
+    held_reasons = {live.key: why_held[live.host] for live in removed if live.host in why_held}
+    changes = Changes(
+        stack,
+        snapshot.cluster_id,
+        live_count=len(ours) + of_earlier_stack,
+        planned_count=len(plan.resources),
+        created=tuple(it for it in new if it.host not in moved_hosts),
+        updated=tuple(_updates(declared, existing, memory)),
+        removed=tuple(sorted(removed, key=attrgetter("host", "key"))),
+        moved=moved,
+        weakened=tuple(_weakened(plan, inventory, adopted)),
+        records=records,
+        going=inventory.going,
+        waiting=tuple(_waiting(new, inventory)),
         no_host_survives=plan.no_host_survives,
         no_record_survives=plan.no_record_survives,
         other_stack_id=memory.other_stack_id,
         held=plan.held,
         # `memory.stored` is the register as the cluster has it now.
         register=changed_buckets(plan.register, memory.stored),
-        removal_reasons={**_held_reasons(changes, plan.held), **plan.removal_reasons},
+        removal_reasons={**held_reasons, **plan.removal_reasons},
         widening_reasons=plan.widening_reasons,
         unread=plan.unread,
         # The hosts that Kubernetes has deleted together with their sources since the last run.
         collected=change_reasons.collected(plan, memory.stored, snapshot.live),
-        # A plain `pulumi up` may have made a change since it failed.
-        failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
-        record_versions=dict(_record_versions(changes.records.removed, memory)),
+        # A version is the time at which the entry began, and a number that rises with each change.
+        record_versions={
+            name: f"{entry.since}/{entry.serial}"
+            for name in map(record_id, records.removed)
+            if (entry := memory.register.records.get(name))
+        },
     )
+    # A plain `pulumi up` may have made a change since it failed.
+    failures = snapshot.failures.get(stack, {})
+    failed = {name: failures[name] for name in sorted(changes.names & failures.keys())}
+    return replace(changes, failed=failed)
 
 
-def _record_versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
-    """Yield the id of each given DNS record that the register has, with its entry's version.
+def _moves(new: Sequence[Resource], inventory: Inventory, unplanned: set[Key]) -> Iterator[Move]:
+    """Yield a move for each new resource that replaces another object of ours for its host.
 
-    The version is the time at which the entry began, and a number that rises with each change.
+    The old object is no longer planned, so the run deletes it.
     """
-    for name in map(record_id, records):
-        if entry := memory.register.records.get(name):
-            yield name, f"{entry.since}/{entry.serial}"
+    for resource in new:
+        # An object that is planned under its own name stays, even if a user edited its host to this
+        # one.
+        if former := [live for live in inventory.ours_for(resource.host) if live.key in unplanned]:
+            yield Move(resource, former[0])
 
 
-def _held_reasons(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], str]:
-    """Return the reason of the hold for each removed object whose host also has a held change.
+def _updates(
+    declared: Sequence[Resource], existing: Mapping[Key, LiveResource], memory: Memory
+) -> Iterator[Update]:
+    """Yield an update for each declared resource that differs from its live object."""
+    for resource in declared:
+        live = existing.get(resource.key)
+        if live is None:
+            continue
+        fields = list(live.differences(resource))
+        if live.policy.locks:
+            # Pangolin never shows a password, a PIN or a basic login, so pic writes one again that
+            # may not be the one that it has set.
+            for lock, why in unconfirmed_writes.unverified_locks(resource, live, memory):
+                path = f"spec.access.{NAMES[lock]}"
+                if all(it.path != path for it in fields):
+                    # The old value is unknown, so the reason for the doubt stands in its place.
+                    fields.append(FieldChange(path, why, resource.spec.access.locks[lock]))
+        if fields:
+            yield Update(resource, live, tuple(fields))
 
-    The keys are the namespace and the name of the object.
+
+def _weakened(
+    plan: Plan, inventory: Inventory, adopted: Mapping[Key, LiveResource]
+) -> Iterator[Weakening]:
+    """Yield each protection that a host has now, and that its planned resource loosens."""
+    for resource in plan.resources:
+        # Objects of ours in two namespaces may serve the host. It counts as protected if any of
+        # them protects it. Objects that Kubernetes is deleting count too: a host that loses its
+        # object for a moment must not lose its login with it.
+        objects = inventory.ours_for(resource.host) + inventory.going_for(resource.host)
+        if live := adopted.get(resource.key):
+            objects.append(live)
+        for protection in lost(resource, objects):
+            yield Weakening(resource, protection)
+
+
+def _waiting(new: Sequence[Resource], inventory: Inventory) -> Iterator[Waiting]:
+    """Yield each new resource that must wait until Kubernetes has deleted an old object.
+
+    The old object has the same name or the same host.
     """
-    reasons = {change.host: change.reason for change in held}
-    return {live.key: reasons[live.host] for live in changes.removed if live.host in reasons}
-
-
-class _Comparison:
-    """Matches planned resources with live objects, first by name, then by host."""
-
-    def __init__(
-        self,
-        snapshot: Snapshot,
-        plan: Plan,
-        inventory: Inventory,
-        memory: Memory,
-        *,
-        owner_references: bool,
-    ) -> None:
-        """Sort the planned resources into those that are ours, are to be adopted, or are new.
-
-        To adopt is to take over a live object that the stack does not own yet. `owner_references`
-        says whether pic declares objects with ownerReferences.
-        """
-        self.owner_references = owner_references
-        self.plan = plan
-        self.memory = memory
-        self.inventory = inventory
-        self.live_records = snapshot.records
-        # This leaves out the objects that Kubernetes is deleting.
-        self.ours = {live.key: live for live in inventory.ours}
-        not_yet_ours = [it for it in plan.resources if it.key not in self.ours]
-        # `owner_kinds` has the key of every live object. Without one, the resource is created.
-        keys_to_adopt = inventory.owner_kinds.keys() & {it.key for it in not_yet_ours if it.adopts}
-        live_objects = snapshot.live if keys_to_adopt else ()
-        self.adopted = {live.key: live for live in live_objects if live.key in keys_to_adopt}
-        self.ours_or_adopted = {**self.ours, **self.adopted}
-        self.planned = {resource.key for resource in plan.resources}
-        self.new = [self.declared(it) for it in not_yet_ours if it.key not in keys_to_adopt]
-
-    def declared(self, resource: Resource) -> Resource:
-        """Return a resource as pic declares it: without owners if ownerReferences are off."""
-        return resource if self.owner_references else replace(resource, owners=())
-
-    def changes(self, stack: str, cluster_id: str) -> Changes:
-        """Return the created, updated, moved and removed hosts and DNS records."""
-        moved = tuple(self.moves())
-        moved_hosts = {move.resource.host for move in moved}
-        unplanned = set(self.ours) - self.planned - {move.live.key for move in moved}
-        removed = [self.ours[key] for key in unplanned]
-        return Changes(
-            stack=stack,
-            cluster_id=cluster_id,
-            # Once pic takes over an object of an earlier stack, the object counts as ours.
-            live_count=len(self.ours) + sum(map(self.is_of_earlier_stack, self.adopted)),
-            planned_count=len(self.plan.resources),
-            created=tuple(it for it in self.new if it.host not in moved_hosts),
-            updated=tuple(self.updates()),
-            removed=tuple(sorted(removed, key=lambda live: (live.host, live.key))),
-            moved=moved,
-            weakened=tuple(self.weakened()),
-            records=record_changes(self.live_records, self.plan.records),
-            going=self.inventory.going,
-            waiting=tuple(self.waiting()),
-        )
-
-    def is_of_earlier_stack(self, key: tuple[str, str]) -> bool:
-        """Say whether the live object with this key belongs to the stack in `pic:adoptFrom`."""
-        return self.inventory.owner_kinds[key] is OwnerKind.EARLIER
-
-    def moves(self) -> Iterator[Move]:
-        """Yield a move for each new resource that replaces another object of ours for its host.
-
-        The old object is no longer planned, so the run deletes it.
-        """
-        for resource in self.new:
-            # An object that is planned under its own name stays, even if a user edited its host to
-            # this one.
-            live_objects = self.inventory.ours_for(resource.host)
-            if unplanned := [live for live in live_objects if live.key not in self.planned]:
-                yield Move(resource, unplanned[0])
-
-    def updates(self) -> Iterator[Update]:
-        """Yield an update for each planned resource that differs from its live object."""
-        for resource in self.plan.resources:
-            live = self.ours_or_adopted.get(resource.key)
-            if live is None:
-                continue
-            fields = tuple(live.differences(self.declared(resource)))
-            if live.policy.locks:
-                fields += tuple(self.unverified_secrets(resource, live, fields))
-            if fields:
-                yield Update(self.declared(resource), live, fields)
-
-    def unverified_secrets(
-        self, resource: Resource, live: LiveResource, known_changes: Sequence[FieldChange]
-    ) -> Iterator[FieldChange]:
-        """Yield a change for each password, PIN or basic login that pic must write again.
-
-        Pangolin never shows these secrets, so pic rewrites a secret that may not be the one that it
-        has set. A field that is in `known_changes` already is not yielded again.
-        """
-        for lock, why in unconfirmed_writes.unverified_locks(resource, live, self.memory):
-            path = f"spec.access.{NAMES[lock]}"
-            if all(it.path != path for it in known_changes):
-                # The old value is unknown, so the reason for the doubt stands in its place.
-                yield FieldChange(path, why, resource.spec.access.locks[lock])
-
-    def weakened(self) -> Iterator[Weakening]:
-        """Yield each protection that a host has now, and that its planned resource loosens."""
-        for resource in self.plan.resources:
-            # Objects of ours in two namespaces may serve the host. It counts as protected if any of
-            # them protects it.
-            objects = [
-                *self.inventory.ours_for(resource.host),
-                # Objects that Kubernetes is deleting count too: a host that loses its object for a
-                # moment must not lose its login with it.
-                *self.inventory.going_for(resource.host),
-            ]
-            if adopted := self.adopted.get(resource.key):
-                objects.append(adopted)
-            for protection in lost(resource, objects):
-                yield Weakening(resource, protection)
-
-    def waiting(self) -> Iterator[Waiting]:
-        """Yield each new resource that must wait until Kubernetes has deleted an old object.
-
-        The old object has the same name or the same host.
-        """
-        being_deleted = {live.key: live for live in self.inventory.going}
-        for resource in self.new:
-            # When the operator cleans up the old object, it removes the host from Pangolin, even if
-            # a new object with another name has the same host.
-            same_host = self.inventory.going_for(resource.host)
-            live = being_deleted.get(resource.key) or next(iter(same_host), None)
-            if live:
-                yield Waiting(resource, live)
+    being_deleted = {live.key: live for live in inventory.going}
+    for resource in new:
+        # When the operator cleans up the old object, it removes the host from Pangolin, even if a
+        # new object with another name has the same host.
+        same_host = inventory.going_for(resource.host)
+        if live := being_deleted.get(resource.key) or next(iter(same_host), None):
+            yield Waiting(resource, live)
 
 
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:

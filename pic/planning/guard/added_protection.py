@@ -8,7 +8,7 @@ gives it no way in of its own.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cached_property
@@ -143,7 +143,9 @@ class _Protectors:
         and may own it.
         """
         naming = (it for it in self._by_host.get(host.id, ()) if self._may_own(it, host))
-        return [*self._recorded_sources(host), *naming]
+        owners = host.live.sources if host.live else ()
+        recorded = (self._sources.get(it.about.key) for it in owners)
+        return [*filter(None, recorded), *naming]
 
     def _may_own(self, source: Ingress, host: HostSubject) -> bool:
         """Say whether a source is in an owner's namespace, or could adopt a host that has no owner.
@@ -182,29 +184,24 @@ class _Protectors:
         return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
 
     def gateways(self, host: HostSubject) -> list[Ingress]:
-        """Return the Gateways that a host was published through, or that its routes ask for."""
+        """Return the Gateways that a host was published through, or that its routes ask for.
+
+        A route can only ask for a Gateway that `pic:gateways` lists.
+        """
         if not self._gateways:
             return []
-        named = sorted({*host.entry.gateways, *self._named_gateways(host)})
-        return [self._gateways[name] for name in named if name in self._gateways]
-
-    def _named_gateways(self, host: HostSubject) -> Iterator[str]:
-        """Yield the Gateway that owns a host, and those of `pic:gateways` that its routes name."""
-        for owner in host.live.sources if host.live else ():
-            if owner.kind == names.GATEWAY:
-                yield str(owner.about)
+        owners = host.live.sources if host.live else ()
+        named = {
+            *host.entry.gateways,
+            *(str(it.about) for it in owners if it.kind == names.GATEWAY),
+        }
         for source in self.sources(host):
             for parent in source.route.parents if source.route else ():
                 name = f"{parent.namespace}/{parent.name}"
                 is_listed = any(fnmatchcase(name, it.gateway) for it in self._settings.gateways)
                 if is_listed and parent.kind == names.GATEWAY:
-                    yield name
-
-    def _recorded_sources(self, host: HostSubject) -> Iterator[Ingress]:
-        """Yield the sources that the live object of a host names as its owners, if they exist."""
-        for owner in host.live.sources if host.live else ():
-            if source := self._sources.get(owner.about.key):
-                yield source
+                    named.add(name)
+        return [self._gateways[name] for name in sorted(named) if name in self._gateways]
 
     @cached_property
     def _sources(self) -> Mapping[Key, Ingress]:

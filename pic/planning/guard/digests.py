@@ -9,34 +9,28 @@ nothing of another host, and nothing that the review of a pull request cannot kn
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 
+from pic.core.frozen import frozen
 from pic.model.notices import digest_of, digest_of_all
-from pic.model.plan import Resource
-from pic.model.register import HostEntry, RecordEntry, Register
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, Subject
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import AnyEntry, Register
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, Subject
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
-Entry = HostEntry | RecordEntry
 
-
+@frozen
 class Digests:
     """The digests of one plan.
 
-    Args:
+    Attributes:
         request: What the plan is made for.
         routes_at_proxy: Returns the routes that a host exposes at its proxy; None without proxies.
         next_entries: The entries that this run writes for approved subjects, by subject id.
     """
 
-    def __init__(
-        self,
-        request: PlanRequest,
-        routes_at_proxy: Callable[[Resource], list[str]] | None = None,
-        next_entries: Mapping[str, Entry] | None = None,
-    ) -> None:
-        self._request, self._routes_at_proxy = request, routes_at_proxy
-        self._next_entries = next_entries or {}
-        self._stack = request.snapshot.cluster_id, request.memory.ownership.stack
+    request: PlanRequest
+    routes_at_proxy: Callable[[Resource], list[str]] | None
+    next_entries: Mapping[str, AnyEntry]
 
     def after(self, register: Register | None, approved_ids: Collection[str]) -> "Digests":
         """Return the digests as the next run will compute them.
@@ -47,12 +41,8 @@ class Digests:
         """
         if register is None or not approved_ids:
             return self
-        entries: dict[str, Entry] = {**register.hosts, **register.records}
-        return Digests(
-            self._request,
-            self._routes_at_proxy,
-            {name: entries[name] for name in approved_ids if name in entries},
-        )
+        entries: dict[str, AnyEntry] = {**register.hosts, **register.records}
+        return replace(self, next_entries={it: entries[it] for it in approved_ids if it in entries})
 
     def of(self, change: GuardedChange) -> str:
         """Return the digest of a change: the hash with which a user approves exactly that change.
@@ -64,15 +54,16 @@ class Digests:
         subject = change.subject
         if change.verdict in REMOVALS:
             # A block may reach the host while its removal is held, so access does not count.
-            result = [subject.namespace, _removed_object(subject)]
+            # A live host is identified by its uid, and any other subject by its `place`.
+            live = subject.live
+            removed = live.uid if isinstance(live, LiveResource) else subject.place
+            result: list[object] = [subject.namespace, removed]
         else:
             result = [change.difference, self._result(subject)]
         if change.cause:
             result.append(change.tokens)
         entry = self._entry(subject)
-        return digest_of(
-            *self._stack, subject.id, change.verdict, result, entry.serial, entry.since
-        )
+        return self._hash(change, result, entry.serial, entry.since)
 
     def for_all(self, warnings: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
         """Return the warnings of each cause that several hosts share, by one digest for all."""
@@ -88,37 +79,36 @@ class Digests:
         `legacy_difference` in release 0.2, and `older_difference`, if there is one, before that.
         Release 0.3 differs only for a change at a proxy.
         """
-        entry = change.subject.entry
-        subject = *self._stack, change.subject.id, change.verdict
-        difference = change.legacy_difference if change.cause else change.difference
+        entry, legacy = change.subject.entry, change.legacy_difference
+        difference = legacy if change.cause else change.difference
         return (
             self.of(replace(change, difference=difference, cause="")),
-            digest_of(*subject, *change.legacy_difference, entry.serial, entry.since),
-            digest_of(
-                *subject,
-                *(change.older_difference or change.legacy_difference),
-                entry.serial,
-                entry.since,
-            ),
+            self._hash(change, *legacy, entry.serial, entry.since),
+            self._hash(change, *(change.older_difference or legacy), entry.serial, entry.since),
         )
 
     def earlier_warning(self, warning: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
         # The new value of such a warning lists the routes that the host exposes at its proxy.
         exposed_routes = warning.legacy_difference[1].split(", ")
-        return digest_of(*self._stack, warning.subject.id, warning.verdict, *exposed_routes)
+        return self._hash(warning, *exposed_routes)
 
-    def _entry(self, subject: Subject) -> Entry:
+    def _hash(self, change: GuardedChange, *values: object) -> str:
+        """Return a hash of the cluster, the stack, the subject, the verdict and some values."""
+        stack = self.request.snapshot.cluster_id, self.request.memory.ownership.stack
+        return digest_of(*stack, change.subject.id, change.verdict, *values)
+
+    def _entry(self, subject: Subject) -> AnyEntry:
         """Return the register entry whose serial and time go into the digests of a subject."""
         # After an approval in this run, the entry that the run writes counts.
-        if subject.id in self._next_entries:
-            return self._next_entries[subject.id]
+        if subject.id in self.next_entries:
+            return self.next_entries[subject.id]
         # Only an entry that was stored in a register has a start time, `since`.
         if subject.live or subject.entry.since:
             return subject.entry
         # After its reservation has ended, a name counts as new. Its expired entry still supplies
         # the serial, so that a used digest does not work again.
-        register = self._request.memory.register
+        register = self.request.memory.register
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
     def _result(self, subject: Subject) -> list[object]:
@@ -142,16 +132,6 @@ class Digests:
         routes = set(planned.tenants)
         if len(planned.owners) > 1:
             routes.update(it.about.title for it in planned.owners)
-        if self._routes_at_proxy:
-            routes.update(self._routes_at_proxy(planned))
+        if self.routes_at_proxy:
+            routes.update(self.routes_at_proxy(planned))
         return sorted(routes)
-
-
-def _removed_object(subject: Subject) -> object:
-    """Return what identifies a removed subject: the uid of a live host, or a record's address.
-
-    A host without a live object is identified by its `place`: its owners and access in words.
-    """
-    if isinstance(subject, HostSubject) and subject.live:
-        return subject.live.uid
-    return subject.place

@@ -58,13 +58,11 @@ def after(
     # `INFERRED` marks a subject that pic knows only by its marker, and whose source may still
     # arrive. Each run sets it anew. `AWAITED` marks an entry that was copied from the old cluster,
     # so its owner is known.
-    hosts_without_source = [
-        hosts.live(name) for name, it in builder.resources.items() if not it.owners
-    ]
-    records_without_source = [
-        records.live(name) for name, it in builder.records.items() if not it.owners
-    ]
-    for subject in (*hosts_without_source, *records_without_source):
+    without_source = (
+        *(hosts.live(name) for name, it in builder.resources.items() if not it.owners),
+        *(records.live(name) for name, it in builder.records.items() if not it.owners),
+    )
+    for subject in without_source:
         if subject and subject.is_awaited and AWAITED not in subject.entry.held:
             marks.setdefault(subject.id, set()).add(INFERRED)
     return {name: tuple(sorted(marks[name])) for name in marks}
@@ -72,11 +70,8 @@ def after(
 
 def _follows_sources(name: str, builder: PlanBuilder) -> bool:
     """Say whether a run declares a host or record as its sources ask, so old marks can end."""
-    if name in builder.resources:
-        return not builder.resources[name].held
-    if name in builder.records:
-        return not builder.records[name].held
-    return False
+    declared = builder.resources.get(name) or builder.records.get(name)
+    return declared is not None and not declared.held
 
 
 def _mark(verdict: Verdict, settings: Settings) -> str:

@@ -5,9 +5,8 @@ Each verdict is about one subject: a host or a DNS record. So one held change st
 namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
@@ -63,6 +62,7 @@ class _Decision:
         held: The changes without such a digest.
         warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
             digest that ends the warning.
+        approved_ids: The hosts and records for which this run uses up a digest.
     """
 
     of_hosts: Verdicts
@@ -70,6 +70,7 @@ class _Decision:
     approved: Sequence[GuardedChange]
     held: Sequence[GuardedChange]
     warnings: Sequence[GuardedChange]
+    approved_ids: set[str]
 
 
 class _Guard:
@@ -80,28 +81,21 @@ class _Guard:
         request = _with_renamed_hosts(request, desired, self._inventory)
         self._request, self._desired, self._notices = request, desired, notices
         self._requested = {resource.host: resource for resource in desired.resources}
-        kept_live = _failed_moves(desired, self._requested, self._inventory, notices)
-        # A host that changes its Gateway stays as it is while the new resource cannot be planned.
-        for host in sorted(desired.rerouted - self._requested.keys()):
-            if live_objects := self._inventory.ours_for(host):
-                kept_live[host] = live_form(live_objects[0])
+        kept_live = _kept_live(desired, self._requested, self._inventory, notices)
         self._hosts = HostSubjects(request, self._inventory, self._requested | kept_live)
         records = {record_id(record): record for record in desired.records}
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
         self._shared_host_guard = _shared_host_guard(request, self._hosts, desired, notices)
         self._digests = Digests(
-            request, self._shared_host_guard.routes if self._shared_host_guard else None
+            request, self._shared_host_guard.routes if self._shared_host_guard else None, {}
         )
         self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
-        host_verdicts, record_verdicts = self._verdicts()
-        # Behind a proxy, a change that exposes further routes needs an approval. `offers` has the
-        # warnings about routes that are exposed already.
-        proxy_changes = self._shared_host_guard.changes if self._shared_host_guard else []
+        host_verdicts, record_verdicts, need_approval = self._verdicts()
+        # `offers` has the warnings about routes that a proxy exposes already.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
-        need_approval = self._need_approval(host_verdicts, record_verdicts, proxy_changes)
         approved = self._approvals.of_held(need_approval) + self._approvals.of_warnings(warnings)
         # pic's first release had one digest for a whole run. If the run removes everything, that
         # digest only lifts the refusal, and approves no held change.
@@ -110,8 +104,7 @@ class _Guard:
         # A subject that its owner has given up counts as removed until its move is approved.
         if moved := ids_of(it for it in approved if it.is_given_up):
             # An approved move is no removal, so it must not count against the other removals.
-            host_verdicts, record_verdicts = self._verdicts(moved)
-            need_approval = self._need_approval(host_verdicts, record_verdicts, proxy_changes)
+            host_verdicts, record_verdicts, need_approval = self._verdicts(moved)
         approved_digests = {self._digests.of(it) for it in approved}
         held = [it for it in need_approval if self._digests.of(it) not in approved_digests]
         # A host that waits at its proxy and is not live gets no entry that could keep an approval.
@@ -119,25 +112,28 @@ class _Guard:
         in_vain = [it for it in approved if it.subject.id in waiting]
         held += [replace(it, reason=it.reason + _TOGETHER) for it in in_vain]
         approved = [it for it in approved if it.subject.id not in waiting]
-        return _Decision(host_verdicts, record_verdicts, approved, held, warnings)
+        approved_ids = ids_of(approved).union(self._desired.approved_owners)
+        return _Decision(host_verdicts, record_verdicts, approved, held, warnings, approved_ids)
 
-    def _need_approval(
-        self, of_hosts: Verdicts, of_records: Verdicts, at_proxies: Sequence[GuardedChange]
-    ) -> list[GuardedChange]:
-        """Return all changes that need an approval, with those of the take-overs."""
-        changes = [*of_hosts.changes, *of_records.changes, *at_proxies]
-        if not self._request.settings.take_over:
-            return changes
-        from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
+    def _verdicts(
+        self, moved: Collection[str] = ()
+    ) -> tuple[Verdicts, Verdicts, list[GuardedChange]]:
+        """Return the verdicts on hosts and on records, and all changes that need an approval.
 
-        return take_overs.with_reach(changes, self._request, self._hosts)
+        `moved` has the hosts and records whose move is approved.
+        """
+        request = self._request
+        of_hosts = Verdicts(request, self._hosts, self._desired, moved)
+        of_records = Verdicts(request, self._records, self._desired, moved)
+        changes = of_hosts.changes + of_records.changes
+        if self._shared_host_guard:
+            # Behind a proxy, a change that exposes further routes needs an approval.
+            changes += self._shared_host_guard.changes
+        if request.settings.take_over:
+            from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
 
-    def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts]:
-        """Return the verdicts on hosts and on records, given those whose move is approved."""
-        return (
-            Verdicts(self._request, self._hosts, self._desired, moved),
-            Verdicts(self._request, self._records, self._desired, moved),
-        )
+            changes = take_overs.with_reach(changes, request, self._hosts)
+        return of_hosts, of_records, changes
 
     def declare(self, decision: _Decision) -> PlanBuilder:
         """Return what the run declares: the desired state without the held changes.
@@ -191,7 +187,7 @@ class _Guard:
             snapshot.cluster_id,
             serials=snapshot.state.serials if snapshot.state else {},
             held=ids_of([*decision.held, *decision.warnings]),
-            approved=self._approved_ids(decision),
+            approved=decision.approved_ids,
             # The entries of a target that did not answer stay as they are.
             keeps_hosts=snapshot.hosts_unread is not None,
             keeps_records=snapshot.records_unread is not None,
@@ -209,10 +205,6 @@ class _Guard:
             default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
         ).register(builder.resources, builder.records, removed_by)
 
-    def _approved_ids(self, decision: _Decision) -> set[str]:
-        """Return the ids of the hosts and records for which this run uses up a digest."""
-        return ids_of(decision.approved) | self._desired.approved_owners.keys()
-
     def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
         """Log a notice for each held change, and return the judged plan.
 
@@ -221,11 +213,8 @@ class _Guard:
         """
         request, notices, resources = self._request, self._notices, builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
-        digests = self._digests.after(register, self._approved_ids(decision))
-        held_changes = [
-            _with_withheld_note(it, builder.withheld, resources) for it in decision.held
-        ]
-        held_changes = [_with_given_up_note(it, builder) for it in held_changes]
+        digests = self._digests.after(register, decision.approved_ids)
+        held_changes = [_with_notes(it, builder) for it in decision.held]
         for change in held_changes:
             notices.put(_notice(change))
         widened_hosts.report_unapproved(
@@ -300,34 +289,23 @@ def _as_held(change: GuardedChange, digest: str) -> Held:
     )
 
 
-def _with_withheld_note(
-    change: GuardedChange, withheld: Collection[str], declared: Collection[str]
-) -> GuardedChange:
-    """Return a held change, with a note if its host is blocked or unpublished in the meantime.
+def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
+    """Return a held change, with notes on what becomes of its subject in the meantime.
 
-    A change with the verdict `SHARED`, which is about the routes of a proxy, gets no such note.
+    The reason says if the host is blocked or unpublished, except for the verdict `SHARED`, which is
+    about the routes of a proxy. `meanwhile` says if the subject is removed for now, because its old
+    owner no longer asks for it, as in "is removed, and stays reserved for shop (login)".
     """
-    if change.subject.id not in withheld or change.verdict is Verdict.SHARED:
+    name, live = change.subject.id, change.subject.live
+    if name in builder.withheld and change.verdict is not Verdict.SHARED:
+        fate = "blocked" if name in builder.resources else "not published"
+        change = replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
+    if not change.is_given_up or name in builder.resources or name in builder.records:
         return change
-    fate = "blocked" if change.subject.id in declared else "not published"
-    return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
-
-
-def _with_given_up_note(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-    """Return a held change, with a note in `meanwhile` if its subject is removed for now.
-
-    That happens if the old owner no longer asks for the subject, and its move to another namespace
-    is held. The note reads like "is removed, and stays reserved for shop (login)".
-    """
-    subject = change.subject
-    if not change.is_given_up or subject.id in builder.resources or subject.id in builder.records:
-        return change
-    fate = "is not published"
-    if isinstance(subject.live, LiveResource):
+    fate = "is removed" if live else "is not published"
+    if isinstance(live, LiveResource):
         # Each target has its own words for a removed host.
-        fate = subject.live.kind.removed
-    elif subject.live:
-        fate = "is removed"
+        fate = live.kind.removed
     return replace(change, meanwhile=f"{fate}, and stays reserved for {change.difference[0]}")
 
 
@@ -349,27 +327,26 @@ def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
     return resource if set_by_others is OPEN else replace(resource, unmanaged=set_by_others)
 
 
-def _failed_moves(
-    desired: Desired,
-    resources: Mapping[str, Resource],
-    inventory: Inventory,
-    notices: NoticeLog,
+def _kept_live(
+    desired: Desired, resources: Mapping[str, Resource], inventory: Inventory, notices: NoticeLog
 ) -> dict[str, Resource]:
-    """Return the live form of each host with an approved move that the new namespace cannot expose.
+    """Return the live form of each host that is to move, but whose new resource is not planned.
 
-    Each such host gets a notice.
+    That is a host with an approved move, which gets a notice, or one that changes its Gateway.
     """
-    digests, staying = desired.approved_moves, {}
-    for host in sorted(digests.keys() - resources.keys()):
+    failed_moves = sorted(desired.approved_moves.keys() - resources)
+    for host in failed_moves:
         why = desired.obstacles.get(host, NO_STOP).message
         message = (
-            f"{digests[host]} does not move {host}, because the new namespace cannot expose the"
-            f" host: {why}"
+            f"{desired.approved_moves[host]} does not move {host}, because the new namespace cannot"
+            f" expose the host: {why}"
         )
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
-        if live_objects := inventory.ours_for(host):
-            staying[host] = live_form(live_objects[0])
-    return staying
+    return {
+        host: live_form(live_objects[0])
+        for host in failed_moves + sorted(desired.rerouted.difference(resources))
+        if (live_objects := inventory.ours_for(host))
+    }
 
 
 def _notice(change: GuardedChange) -> Notice:
@@ -404,26 +381,18 @@ def _verb(change: GuardedChange) -> str:
 
 
 def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
-    """Return the first time at which a held change may pass without approval; empty for never."""
-    moments = list(_hold_end_times(request, held))
-    return timestamp(min(moments)) if moments else ""
-
-
-def _hold_end_times(request: PlanRequest, held: Sequence[GuardedChange]) -> Iterator[datetime]:
-    """Yield the times at which held changes may pass without an approval.
+    """Return the first time at which a held change may pass without approval; empty for never.
 
     A held move may pass when the old owner's reservation of the name ends. A held removal may pass
     whenever an earlier removal leaves `pic:removalWindow`, and so stops counting towards the limit.
     """
-    memory = request.memory
-    hosts, records = memory.register.hosts, memory.register.records
+    memory, moments = request.memory, []
     for name in ids_of(it for it in held if it.verdict is Verdict.MOVED):
         entry = memory.entry(name) or memory.last_record(name)
         if entry and entry.gone:
-            yield moment(entry.gone) + memory.limits.move_after
+            moments.append(moment(entry.gone) + memory.limits.move_after)
     if any(it.verdict is Verdict.REMOVED for it in held):
-        for entry in (
-            *removals.counted(hosts.values(), memory),
-            *removals.counted(records.values(), memory),
-        ):
-            yield moment(entry.gone) + request.settings.removal_window
+        for entries in (memory.register.hosts, memory.register.records):
+            counted = removals.counted(entries.values(), memory)
+            moments += (moment(it.gone) + request.settings.removal_window for it in counted)
+    return timestamp(min(moments)) if moments else ""

@@ -54,9 +54,14 @@ def check(
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
             step.
     """
-    if refusals := refusals_of(changes, settings):
-        text = _message(refusals, settings, approval(changes.digest), closed)
-        raise _error(text, refusals, changes, Approve(changes.digest))
+    refusals = refusals_of(changes, settings)
+    if not refusals:
+        return
+    reasons = [it.message for it in refusals]
+    if all(it.acknowledgeable for it in refusals):
+        text = _with_approval(reasons, settings, approval(changes.digest), closed)
+        raise RefusedError(text, digest=changes.digest, remedy=Approve(changes.digest))
+    raise RefusedError("\n".join([*reasons, "Nothing was changed."]))
 
 
 def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
@@ -66,7 +71,8 @@ def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
         *_wrong_stack(changes),
         *_nothing_survives(changes),
     ]
-    return _unapproved(refusals, changes, settings)
+    is_approved = _is_approved(changes, settings)
+    return [it for it in refusals if not (is_approved and it.acknowledgeable)]
 
 
 def may_add_protection(changes: Changes, settings: Settings) -> bool:
@@ -105,47 +111,30 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
     # An approval to remove everything must not lift this refusal too. These two flags are part of
     # the digest, so clearing them gives this refusal a digest of its own.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
-    if refusals := _unapproved([Refusal(text)], changes, settings):
+    if not _is_approved(changes, settings):
         # The next run needs the digests that this run was given, and the new one.
         remedy = Approve(",".join(filter(None, (settings.acknowledge, changes.digest))))
-        text = _message(refusals, settings, wording.approval(remedy.digest))
-        raise _error(text, refusals, changes, remedy)
+        text = _with_approval([text], settings, wording.approval(remedy.digest))
+        raise RefusedError(text, digest=changes.digest, remedy=remedy)
 
 
-def _unapproved(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
-    """Return the refusals that remain, given the digests in `pic:acknowledge`.
+def _is_approved(changes: Changes, settings: Settings) -> bool:
+    """Say whether `pic:acknowledge` has the digest of the run, also in an earlier format.
 
-    The digest of the run, also in the format of earlier releases, lifts each refusal that can be
-    approved at all.
+    That digest lifts each refusal that can be approved at all.
     """
     given = settings.acknowledge.split(",")
-    if changes.digest in given or changes.earlier_digest in given:
-        return [refusal for refusal in refusals if not refusal.acknowledgeable]
-    return refusals
+    return changes.digest in given or changes.earlier_digest in given
 
 
-def _error(
-    text: str, refusals: Sequence[Refusal], changes: Changes, remedy: Approve
-) -> RefusedError:
-    """Return the error for some refusals, with the digest only if an approval lifts them all."""
-    if all(refusal.acknowledgeable for refusal in refusals):
-        return RefusedError(text, digest=changes.digest, remedy=remedy)
-    return RefusedError(text)
-
-
-def _message(
-    refusals: Sequence[Refusal],
-    settings: Settings,
-    command: str,
-    newly_protected: Sequence[str] = (),
+def _with_approval(
+    reasons: Sequence[str], settings: Settings, command: str, newly_protected: Sequence[str] = ()
 ) -> str:
-    """Return the text of all refusals, which ends with the command if an approval lifts them.
+    """Return the text of some refusals that an approval lifts, which ends with its command.
 
     `newly_protected` names the hosts that got a block or a login in spite of the refusal.
     """
-    lines = [refusal.message for refusal in refusals]
-    if not all(refusal.acknowledgeable for refusal in refusals):
-        return "\n".join([*lines, "Nothing was changed."])
+    lines = list(reasons)
     if settings.acknowledge:
         lines.append(f"The digest {settings.acknowledge} approves other changes.")
     advice = "Nothing was changed. If this is intended, approve exactly these changes"
@@ -227,20 +216,19 @@ def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
 def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
-    hosts, records = changes.parts
-    for none_survives, part in (
-        (changes.no_host_survives, hosts),
-        (changes.no_record_survives, records),
+    hosts = [it.host for it in changes.removed] + [it.live.host for it in changes.moved]
+    records = [f"{it.host} ({it.ip})" for it in changes.records.removed]
+    for none_survives, noun, count, removals in (
+        (changes.no_host_survives, "host", changes.live_count, hosts),
+        (changes.no_record_survives, "DNS record", changes.records.live_count, records),
     ):
         if none_survives:
-            noun = part.noun
-            count = part.live_count
-            what = f"The only live {noun.one}" if count == 1 else f"All {count} live {noun.many}"
+            what = f"The only live {noun}" if count == 1 else f"All {count} live {noun}s"
             # Some removals are held, because pic has not seen their sources, which may still
             # arrive.
-            if changes.held and len(part.removals) < count:
-                what = f"All {noun.many} that pic has seen with a source"
-            yield Refusal(f"{what} would be removed: {_listed(part.removals)}.")
+            if changes.held and len(removals) < count:
+                what = f"All {noun}s that pic has seen with a source"
+            yield Refusal(f"{what} would be removed: {_listed(removals)}.")
 
 
 def _listed(names: Sequence[str]) -> str:

@@ -22,7 +22,15 @@ def restrict(
     if its Service asks for protection or is switched off. Nothing is created. DNS records stay as
     they are. `builder.untouched` gets the names whose register entries must not change.
     """
-    changed, register = _changed_hosts(builder, request), request.memory.register
+    plan, register = Plan(tuple(builder.resources.values())), request.memory.register
+    # What the run would create, change or remove if it were not refused.
+    changed = between(
+        request.snapshot,
+        plan,
+        request.stack,
+        request.memory,
+        owner_references=request.settings.owner_references,
+    ).names
     for name in {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}:
         host = hosts.live(name)
         if host is None:
@@ -38,18 +46,9 @@ def restrict(
                 # If someone has renamed the host in Pangolin, the new name stays. Otherwise this
                 # run would publish the old name again.
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
-    builder.records = _live_records(builder, request)
+    records = markers.managed_records(request.snapshot.records or (), builder.records)
+    builder.records = {record_id(it): Record(it.host, it.ip, (), held=True) for it in records}
     builder.untouched.update(register.records)
-
-
-def _changed_hosts(builder: PlanBuilder, request: PlanRequest) -> frozenset[str]:
-    """Return the hosts that the run would create, change or remove if it were not refused."""
-    plan = Plan(tuple(builder.resources.values()))
-    owner_references = request.settings.owner_references
-    changes = between(
-        request.snapshot, plan, request.stack, request.memory, owner_references=owner_references
-    )
-    return changes.names
 
 
 def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
@@ -67,9 +66,3 @@ def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
     if withheld := builder.withheld.get(host.id):
         return Hold(resource, replace(withheld, resource=resource))
     return Hold(resource)
-
-
-def _live_records(builder: PlanBuilder, request: PlanRequest) -> dict[str, Record]:
-    """Return this stack's live DNS records, each declared as it is, by id."""
-    live = markers.managed_records(request.snapshot.records or (), builder.records)
-    return {record_id(it): Record(it.host, it.ip, (), held=True) for it in live}

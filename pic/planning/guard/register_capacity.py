@@ -13,16 +13,15 @@ from pic.model.access import NO_ACCESS, as_json
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, record_id
 from pic.model.policy import OPEN
-from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
+from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, bucket_of
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
 
-Entry = HostEntry | RecordEntry
 # A new entry, and the old one that stays if the new one does not fit.
-EntryChange = tuple[Entry, Entry | None]
+EntryChange = tuple[AnyEntry, AnyEntry | None]
 # In bytes. Only namespaces with a small share of a bucket may fill it beyond _SOFT_LIMIT.
 _HARD_LIMIT, _SOFT_LIMIT, _SMALL_SHARE_BYTES = 1_000_000, 900_000, 32_000
 # What an entry may gain in any case: a login, a block, and the time and cause of a removal.
@@ -56,7 +55,12 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     obstacles, refused = dict(desired.obstacles), list(desired.refused_records)
     for entries in register.by_bucket().values() if register else ():
         for entry, old in _left_out(*_fixed_and_optional(request, inventory, entries, resources)):
-            problem = Problem(Reason.REGISTER_FULL, _message(entry), entry.host, urgent=True)
+            message = (
+                f"the register has no room for {entry.host}. A new host is not exposed, and an"
+                " existing host stays as it is. Shorten the access rules in namespace"
+                f" {entry.namespace}, or remove hosts"
+            )
+            problem = Problem(Reason.REGISTER_FULL, message, entry.host, urgent=True)
             if isinstance(entry, HostEntry):
                 owners = _keep_host(resources, entry.host, old, inventory).owners
                 obstacles.setdefault(entry.host, problem.stop)
@@ -76,11 +80,11 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
 
 
 def _keep_host(
-    resources: dict[str, Resource], host: str, stored_entry: Entry | None, inventory: Inventory
+    resources: dict[str, Resource], host: str, stored_entry: AnyEntry | None, inventory: Inventory
 ) -> Resource:
     """Replace a host in `resources` by its live form, or drop it. Return the desired resource.
 
-    The live form still gets a requested login or block.
+    The live form still gets a requested login or block, since each entry has spare bytes for them.
     """
     wanted = resources.pop(host)
     if live_objects := inventory.ours_for(host):
@@ -91,11 +95,17 @@ def _keep_host(
         owners = kept.owners or tuple(
             it for it in wanted.owners if (it.namespace, it.entry) == old_source
         )
-        resources[host] = _with_login_and_block(replace(kept, owners=owners), wanted)
+        live, requested = kept.spec.http, wanted.spec.http
+        http = replace(
+            live,
+            sso=requested.sso or live.sso,
+            block_access=requested.block_access or live.block_access,
+        )
+        resources[host] = replace(kept, owners=owners, spec=replace(kept.spec, http=http))
     return wanted
 
 
-def _keep_record(records: dict[str, Record], name: str, old: Entry | None) -> Record:
+def _keep_record(records: dict[str, Record], name: str, old: AnyEntry | None) -> Record:
     """Replace a record in `records` by its old form, or drop it. Return the desired record."""
     wanted = records.pop(name)
     if isinstance(old, RecordEntry) and not old.gone:
@@ -111,10 +121,6 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     added.
     """
     register = request.memory.register
-    host_counts = Counter(map(bucket_of, {*register.hosts, *(it.host for it in desired.resources)}))
-    bucket_bytes = Counter(
-        {bucket: count * _PLAIN_ENTRY_BYTES for bucket, count in host_counts.items()}
-    )
     extra_bytes: Counter[str] = Counter()
     for host, access, tenants in (
         *[(it.host, it.access, (*it.tenants, *it.shared)) for it in register.hosts.values()],
@@ -128,8 +134,9 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     for host, entry in register.hosts.items():
         if entry.unmanaged is not OPEN:
             extra_bytes[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
-    for host, more in extra_bytes.items():
-        bucket_bytes[bucket_of(host)] += more
+    bucket_bytes: Counter[str] = Counter()
+    for host in {*register.hosts, *(it.host for it in desired.resources)}:
+        bucket_bytes[bucket_of(host)] += _PLAIN_ENTRY_BYTES + extra_bytes[host]
     for name in {*register.records, *map(record_id, desired.records)}:
         bucket_bytes[bucket_of(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
     # Below the soft limit, every change fits.
@@ -139,9 +146,9 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
 def _fixed_and_optional(
     request: PlanRequest,
     inventory: Inventory,
-    entries: Sequence[Entry],
+    entries: Sequence[AnyEntry],
     resources: Mapping[str, Resource],
-) -> tuple[list[Entry], list[EntryChange]]:
+) -> tuple[list[AnyEntry], list[EntryChange]]:
     """Return the entries that a bucket gets in any case, and the changes that can be left out.
 
     A change is a pair: the new entry, and the stored one or None. A change can be left out if it
@@ -149,10 +156,10 @@ def _fixed_and_optional(
     held host, or a live host that has no stored entry.
     """
     register = request.memory.register
-    fixed: list[Entry] = []
+    fixed: list[AnyEntry] = []
     changes: list[EntryChange] = []
     for entry in entries:
-        old: Entry | None
+        old: AnyEntry | None
         if entry.gone:
             old, is_optional = None, False
         elif isinstance(entry, HostEntry):
@@ -169,14 +176,14 @@ def _fixed_and_optional(
     return fixed, changes
 
 
-def _long_parts(entry: Entry) -> tuple[object, ...]:
+def _long_parts(entry: AnyEntry) -> tuple[object, ...]:
     """Return the fields of an entry that can grow by more than the bytes reserved for it."""
     if isinstance(entry, RecordEntry):
         return entry.namespace, entry.source
     return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants
 
 
-def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryChange]:
+def _left_out(fixed: list[AnyEntry], changes: list[EntryChange]) -> Iterator[EntryChange]:
     """Yield the changes that do not fit. Namespaces that need the least room are served first.
 
     Namespaces with a small share of the bucket may fill it up to `_HARD_LIMIT`. All others must
@@ -195,20 +202,19 @@ def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryC
 
     ordered = sorted(changes, key=order)
     small_count = sum(shares[new.namespace] <= _SMALL_SHARE_BYTES for new, _ in ordered)
-    count = _count_fitting(fixed, ordered, range(small_count + 1), _HARD_LIMIT)
+    count = _count_fitting(fixed, ordered, 0, small_count, _HARD_LIMIT)
     if count == small_count:
-        count = _count_fitting(fixed, ordered, range(small_count, len(ordered) + 1), _SOFT_LIMIT)
+        count = _count_fitting(fixed, ordered, small_count, len(ordered), _SOFT_LIMIT)
     yield from ordered[count:]
 
 
 def _count_fitting(
-    fixed: list[Entry], changes: list[EntryChange], counts: range, limit: int
+    fixed: list[AnyEntry], changes: list[EntryChange], low: int, high: int, limit: int
 ) -> int:
-    """Return the highest of `counts` for which that many changes fit within `limit` bytes.
+    """Return how many changes fit within `limit` bytes: at least `low`, and at most `high`.
 
     It searches by bisection. Changes that take no further room always fit.
     """
-    low, high = counts[0], counts[-1]
     limit = max(limit, _bucket_size(fixed, changes, low))
     middle = high
     while low < high:
@@ -220,7 +226,7 @@ def _count_fitting(
     return low
 
 
-def _bucket_size(fixed: list[Entry], changes: list[EntryChange], count: int) -> int:
+def _bucket_size(fixed: list[AnyEntry], changes: list[EntryChange], count: int) -> int:
     """Return the bytes that a bucket needs if only the first `count` changes are made."""
     made, left_out = changes[:count], changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
@@ -229,29 +235,6 @@ def _bucket_size(fixed: list[Entry], changes: list[EntryChange], count: int) -> 
     return bucket_data.size(bucket_data.data(Bucket(), entries)) + reserved
 
 
-def _entry_size(entry: Entry | None) -> int:
+def _entry_size(entry: AnyEntry | None) -> int:
     """Return the bytes of a bucket with only this entry; 0 for None."""
     return bucket_data.size(bucket_data.data(Bucket(), [entry])) if entry else 0
-
-
-def _with_login_and_block(kept: Resource, wanted: Resource) -> Resource:
-    """Return a kept host with the login and the block of `wanted` added.
-
-    Those two always fit into the register, because each entry has spare bytes for them.
-    """
-    live, requested = kept.spec.http, wanted.spec.http
-    http = replace(
-        live,
-        sso=requested.sso or live.sso,
-        block_access=requested.block_access or live.block_access,
-    )
-    return replace(kept, spec=replace(kept.spec, http=http))
-
-
-def _message(entry: Entry) -> str:
-    """Return the text of the notice for a host or record that does not fit into the register."""
-    return (
-        f"the register has no room for {entry.host}. A new host is not exposed, and an existing"
-        f" host stays as it is. Shorten the access rules in namespace {entry.namespace}, or remove"
-        " hosts"
-    )

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from pic.core.frozen import frozen
-from pic.model.register import GoneBy, HostEntry, RecordEntry, expired
+from pic.model.register import AnyEntry, GoneBy, HostEntry, expired
 from pic.planning.ownership.memory import Memory
 
 
@@ -22,7 +22,7 @@ class Removal:
 
 def beyond_limits(
     removals: Sequence[Removal],
-    entries: Collection[HostEntry | RecordEntry],
+    entries: Collection[AnyEntry],
     memory: Memory,
     live: Mapping[str, int],
     returning: Collection[str] = (),
@@ -61,9 +61,7 @@ def beyond_limits(
     return [removal for removal in removals if removal.namespace in over_limit]
 
 
-def counted(
-    entries: Iterable[HostEntry | RecordEntry], memory: Memory
-) -> list[HostEntry | RecordEntry]:
+def counted(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
     """Return the entries that pic has removed within `pic:removalWindow` and that limits count.
 
     Removals by Kubernetes, by the owner or with an approval do not count. Neither do those in
@@ -79,11 +77,11 @@ def counted(
     ]
 
 
-def _namespace(entry: HostEntry | RecordEntry) -> str:
+def _namespace(entry: AnyEntry) -> str:
     """Return the namespace whose limit an entry counts towards: of several owners, the first."""
     return entry.tenants[0] if isinstance(entry, HostEntry) and entry.tenants else entry.namespace
 
 
-def _name(entry: HostEntry | RecordEntry) -> str:
+def _name(entry: AnyEntry) -> str:
     """Return the host or the record id of an entry."""
     return entry.host if isinstance(entry, HostEntry) else entry.record

@@ -9,11 +9,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 from operator import attrgetter
 
-from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import LOCKS
-from pic.model.backends import Backend
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored, Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
@@ -146,13 +144,8 @@ class HostSubject:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
-    def planned_move(self) -> tuple[Difference, Difference, str] | None:
-        """Return the move to another namespace that the plan makes; None if the host stays.
-
-        Returns:
-            The old and the new owner as a report shows them, the same for a digest of release 0.2,
-            and a sentence that says which source asks for the move.
-        """
+    def planned_move(self) -> "GuardedChange | None":
+        """Return the move to another namespace that the plan makes; None if the host stays."""
         entry, planned = self.entry, self.planned
         if planned is None or not moves.is_move(entry, planned):
             return None
@@ -168,7 +161,7 @@ class HostSubject:
                 reason = f"the routes of {new} ask for the host through {source}"
         after = protections.shown(effective_access.after(planned, self.current))
         difference = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
-        return difference, for_digest, reason
+        return GuardedChange(Verdict.MOVED, self, difference, reason, difference_0_2=for_digest)
 
     def foreign_secrets(self) -> dict[Part, str]:
         """Return each lock that would newly use a Secret outside the owners' namespaces.
@@ -217,7 +210,7 @@ class HostSubject:
         loses_site = old.tunnel and new.tunnel and set(old.tunnel.sites) - set(new.tunnel.sites)
         loses_backend = set(map(_ADDRESS, old.targets)) - set(map(_ADDRESS, new.targets))
         if loses_site or loses_backend:
-            return _addresses(old.targets), _addresses(new.targets)
+            return moves.backends_in_words(old), moves.backends_in_words(new)
         return None
 
     def with_tunnels(self, addresses: Difference) -> Difference:
@@ -275,13 +268,8 @@ class RecordSubject:
             sources.append(Ref(kind, self.entry.namespace, name))
         return Ref("DNS record", "", self.id, sources=tuple(dict.fromkeys(sources)))
 
-    def planned_move(self) -> tuple[Difference, Difference, str] | None:
-        """Return the move to another namespace that the plan makes; None if the record stays.
-
-        The result is the pair of old and new owner, the same pair again, and a sentence that says
-        which source asks for the move. The pair comes twice to match `HostSubject.planned_move`,
-        whose second pair is for digests of release 0.2.
-        """
+    def planned_move(self) -> "GuardedChange | None":
+        """Return the move to another namespace that the plan makes; None if the record stays."""
         entry, planned = self.entry, self.planned
         if planned is None or not planned.owners or not entry.namespace:
             return None
@@ -290,11 +278,8 @@ class RecordSubject:
             return None
         old = _with_stack(entry.namespace, self.stack)
         difference = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
-        return (
-            difference,
-            difference,
-            f"{owner.about.title} asks for the record from another namespace",
-        )
+        reason = f"{owner.about.title} asks for the record from another namespace"
+        return GuardedChange(Verdict.MOVED, self, difference, reason)
 
     def other_tunnel(self) -> Difference | None:
         """Return None: a record has no tunnel."""
@@ -399,26 +384,12 @@ class HostSubjects:
         self._ours = inventory.ours
         self.planned = planned
         # The planned hosts that are live or registered.
-        self.known = {it.id: it for it in filter(None, map(self._known_host, planned.values()))}
+        self.known = {it.id: it for it in map(self._known_host, planned.values()) if it}
         self.entries = self._memory.register.hosts.values()
         self.live_ids = {live.host for live in self._ours}
         self.live_counts = Counter(live.namespace for live in self._ours)
         # A limit may allow a share of this number of hosts.
         self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
-
-    def why_retargeted(self) -> str:
-        """Return the sentence for new backends that are held by `pic:maxRetargeted`."""
-        return (
-            "too many hosts would change their backend or tunnel in one run"
-            f" ({wording.setting('maxRetargeted')})"
-        )
-
-    def why_removed(self) -> str:
-        """Return the sentence for a removal that is held by `pic:maxRemovals`."""
-        return (
-            f"the removals would exceed the limit for hosts ({wording.setting('maxRemovals')},"
-            f" {wording.setting('removalWindow')})"
-        )
 
     @cached_property
     def _sources_by_uid(self) -> Mapping[str, Ingress]:
@@ -438,19 +409,18 @@ class HostSubjects:
         """
         for live in self._ours:
             if live.host and live.host not in staying and not self._is_garbage(live):
-                entry = self._memory.entry(live.host) or entry_of_live(live)
-                yield self._host_subject(entry, live, None)
+                yield self._unplanned(live)
 
     def live(self, host: str) -> HostSubject | None:
         """Return the subject of a live host, whether it is planned or not; None if not live."""
         live_objects = self._inventory.ours_for(host)
         if not live_objects:
             return None
-        if host in self.known:
-            return self.known[host]
-        return self._host_subject(
-            self._memory.entry(host) or entry_of_live(live_objects[0]), live_objects[0], None
-        )
+        return self.known.get(host) or self._unplanned(live_objects[0])
+
+    def _unplanned(self, live: LiveResource) -> HostSubject:
+        """Return the subject of a live object whose host is not planned."""
+        return self._host_subject(self._memory.entry(live.host) or entry_of_live(live), live, None)
 
     def with_history(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that has existed before; None for a new host.
@@ -481,10 +451,11 @@ class HostSubjects:
         that were read from Pangolin itself (`is_observed`) are included. The operator's objects are
         not trusted then, because tenants can edit them.
         """
-        removed = list(self.removed(staying))
-        if self._memory.register.hosts:
-            removed = [it for it in removed if it.live and it.live.is_observed]
-        return {it.id: it.approved for it in removed}
+        return {
+            it.id: it.approved
+            for it in self.removed(staying)
+            if not self._memory.register.hosts or (it.live and it.live.is_observed)
+        }
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether a source of some live host is also a source of a host that stays."""
@@ -554,11 +525,8 @@ class HostSubjects:
         live = live_objects[0] if live_objects else None
         if len(live_objects) > 1:
             # Of several objects, take the registered one, else the planned one, else the first.
-            preferred_keys = (entry.key if entry else None, resource.key)
-            live = min(
-                live_objects,
-                key=lambda it: preferred_keys.index(it.key) if it.key in preferred_keys else 2,
-            )
+            registered = entry and entry.key
+            live = max(live_objects, key=lambda it: (it.key == registered, it.key == resource.key))
         # If the register disagrees with the live object about the namespace, the object counts.
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
@@ -577,9 +545,8 @@ class HostSubjects:
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.access_to_clear(host)
         # `to_clear` has a value for each part that an unconfirmed write was meant to remove.
-        locks_not_in_entry = (it for it in LOCKS if it not in entry.access.locks)
         locks_to_clear = frozenset(
-            it for it in locks_not_in_entry if getattr(to_clear, it) is not None
+            it for it in LOCKS if it not in entry.access.locks and getattr(to_clear, it) is not None
         )
         # In a rebuilt cluster, the source of a resource in Pangolin may still arrive. An operator's
         # object (not `is_observed`) names its own source, so pic need not wait for that source.
@@ -603,14 +570,12 @@ class HostSubjects:
         """
         if not live.owners or is_outside(live.namespace, self._settings):
             return False
-        is_gone = _owner_uids(live).isdisjoint(self._existing_uids)
-        return is_gone and all(self._can_see(owner.kind) for owner in live.owners)
-
-    def _can_see(self, kind: str) -> bool:
-        """Say whether a source of some kind would be in the snapshot if it existed."""
         # Without any Gateway, the API server may just not serve the Gateway API at the moment.
-        has_kind = kind in (names.INGRESS, names.SERVICE) or bool(self._snapshot.gateways)
-        return has_kind and self._settings.reads(kind)
+        return _owner_uids(live).isdisjoint(self._existing_uids) and all(
+            (it.kind in (names.INGRESS, names.SERVICE) or self._snapshot.gateways)
+            and self._settings.reads(it.kind)
+            for it in live.owners
+        )
 
 
 class RecordSubjects:
@@ -635,14 +600,6 @@ class RecordSubjects:
         self.live_counts = {"": len(self._live)}
         self.count = len(self._live)
 
-    def why_retargeted(self) -> str:
-        """Return the sentence for a new address that is held by `pic:maxRetargeted`."""
-        return f"too many records would change in one run ({wording.setting('maxRetargeted')})"
-
-    def why_removed(self) -> str:
-        """Return the sentence for a removal that is held by `pic:maxRemovals`."""
-        return f"the removals would exceed the limit for records ({wording.setting('maxRemovals')})"
-
     def removed(self, staying: Collection[str]) -> Iterator[RecordSubject]:
         """Yield each live record that pic would delete."""
         return map(self._subject, sorted(self.live_ids.difference(staying)))
@@ -664,7 +621,7 @@ class RecordSubjects:
         The answer is False if the record may belong to another stack, or to a source that pic
         cannot read.
         """
-        return name not in self._never_removed
+        return name not in self._live or name in self._removable
 
     def is_disabled(self, _subject: Subject, _desired: Desired) -> bool:
         """Return False: a record that its Ingress switches off counts like any other removal."""
@@ -685,34 +642,27 @@ class RecordSubjects:
         return found
 
     @cached_property
-    def _never_removed(self) -> Collection[str]:
-        """The ids of the live records that pic never deletes.
-
-        Such a record may belong to another stack, or to a source that pic cannot read.
-        """
-        live = self._live.values()
+    def _removable(self) -> Collection[str]:
+        """The ids of the live records that are surely ours, and of no source that is unreadable."""
         # With no planned ids, `managed_records` yields only the records that are surely ours.
-        surely_ours = set(map(record_id, markers.managed_records(live, ())))
-        maybe_foreign = self.live_ids - surely_ours
-        return maybe_foreign | self.live_ids.intersection(self._of_unreadable_sources)
+        surely_ours = map(record_id, markers.managed_records(self._live.values(), ()))
+        return set(surely_ours).difference(self._of_unreadable_sources)
 
     def _subject(self, name: str) -> RecordSubject:
         """Return the subject of a record, with an empty entry if no register has the record.
 
         If the record is not live and another stack had it last, the entry is that stack's.
         """
-        if name not in self._live and (inherited := self._memory.inherited_record(name)):
-            return RecordSubject(
-                name, inherited.entry, None, self.planned.get(name), inherited.stack
-            )
+        live, planned = self._live.get(name), self.planned.get(name)
+        if live is None and (inherited := self._memory.inherited_record(name)):
+            return RecordSubject(name, inherited.entry, None, planned, inherited.stack)
         entry = self._memory.record(name) or RecordEntry(name, "", "")
-        live = self._live.get(name)
         # The source may still arrive after a rebuild of the cluster, or if the record has this
         # stack's marker but no register entry (`UNPROVEN`).
         is_awaited = live is not None and (
             live.doubt == markers.UNPROVEN or self._memory.is_awaited(name)
         )
-        return RecordSubject(name, entry, live, self.planned.get(name), is_awaited=is_awaited)
+        return RecordSubject(name, entry, live, planned, is_awaited=is_awaited)
 
 
 def is_outside(namespace: str | None, settings: Settings) -> bool:
@@ -750,8 +700,3 @@ def _for_digest(namespace: str, policy: AccessPolicy) -> str:
 def _owner_uids(live: LiveResource) -> set[str]:
     """Return the uids of the sources of a live object, as labels have them."""
     return {names.label_value(owner.uid) for owner in live.sources} - {""}
-
-
-def _addresses(targets: Collection[Backend]) -> str:
-    """Return the backends as a sorted list in words, each as `address:port`."""
-    return ", ".join(sorted({f"{target.ip}:{target.port}" for target in targets}))

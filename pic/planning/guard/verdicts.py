@@ -55,9 +55,7 @@ class Verdicts:
         self._request, self._desired = request, desired
         self._subjects, self._limits = subjects, request.memory.limits
         self._moves = self._held_by_limit(self._moved(), self._limits.moves)
-        self._changing_namespace = ids_of(
-            it for it in self._moves if it.subject.planned_move() and not it.foreign_locks
-        )
+
         # What its old owner no longer asks for is removed while its move waits for an approval.
         given_up = ids_of(it for it in self._moves if it.is_given_up)
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
@@ -70,7 +68,15 @@ class Verdicts:
             and not self._are_dropped_by_program()
         )
         self.unapproved_widenings: list[GuardedChange] = []
-        self.changes = self._changes()
+        self.changes = [
+            *self._moves,
+            *server_names.changes(request, subjects, ids_of(self._moves)),
+            *self._widened(),
+            *self._held_by_limit(self._retargeted(), self._limits.retargeted(subjects.count)),
+            *self._awaited_removals(),
+            # A run that removes everything is refused as a whole, so it holds no single removal.
+            *(() if self.nothing_survives else self._held_removals()),
+        ]
 
     def _are_dropped_by_program(self) -> bool:
         """Say whether a user's program has taken all removed hosts out of its `ingresses`.
@@ -84,18 +90,6 @@ class Verdicts:
         removed_hosts = (it.id.partition("/")[0] for it in self.removed)
         # `is_chosen` says that a user's program has named the sources.
         return snapshot.is_chosen and asked.isdisjoint(removed_hosts)
-
-    def _changes(self) -> list[GuardedChange]:
-        """Return the changes of every verdict that need an approval."""
-        return [
-            *self._moves,
-            *server_names.changes(self._request, self._subjects, ids_of(self._moves)),
-            *self._widened(),
-            *self._held_by_limit(self._retargeted(), self._limits.retargeted(self._subjects.count)),
-            *self._awaited_removals(),
-            # A run that removes everything is refused as a whole, so it holds no single removal.
-            *(() if self.nothing_survives else self._held_removals()),
-        ]
 
     def _awaited_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals of subjects whose source may still arrive, whatever the limit is.
@@ -149,24 +143,14 @@ class Verdicts:
         """
         for subject in self._subjects.known.values():
             if move := subject.planned_move():
-                difference, for_digest, reason = move
                 if subject.is_awaited:
                     # The old source may still arrive, so its owner may still want the subject.
-                    yield GuardedChange(
-                        Verdict.MOVED,
-                        subject,
-                        difference,
-                        reason,
-                        difference_0_2=for_digest,
-                        ignores_limit=True,
-                    )
+                    yield replace(move, ignores_limit=True)
                 # `pic:hostPolicy` does not cover ports.
                 elif self._request.settings.host_policy is None or subject.port:
-                    reason = reason if subject.live else f"the name is still reserved, and {reason}"
+                    reserved = "" if subject.live else "the name is still reserved, and "
                     is_given_up = self._subjects.is_given_up(subject.id)
-                    yield GuardedChange(
-                        Verdict.MOVED, subject, difference, reason, is_given_up, for_digest
-                    )
+                    yield replace(move, reason=reserved + move.reason, is_given_up=is_given_up)
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
                 yield GuardedChange(
@@ -183,14 +167,16 @@ class Verdicts:
         hosts = self._subjects
         if not isinstance(hosts, HostSubjects):
             return []
-        entries = (it for it in hosts.entries if not it.gone)
-        changes = list(
-            widened_hosts.changes(self._request, hosts, self._changing_namespace, self._desired)
+        moving = ids_of(
+            it for it in self._moves if it.subject.planned_move() and not it.foreign_locks
         )
+        changes = list(widened_hosts.changes(self._request, hosts, moving, self._desired))
         if not changes:
             return []
         # The limit is a share of the protected hosts: those for which `OPEN` would be a widening.
-        protected_count = sum(bool(widenings(it.policy, OPEN)) for it in entries)
+        protected_count = sum(
+            bool(widenings(it.policy, OPEN)) for it in hosts.entries if not it.gone
+        )
         held = self._held_by_limit(changes, self._limits.weakened(protected_count))
         # The approval of a move also covers the host's access in the new namespace.
         held_or_approved = ids_of(held) | self._desired.approved_moves.keys()
@@ -220,10 +206,11 @@ class Verdicts:
             if subject.id in moving or self._is_closed_port(subject):
                 continue
             if old_and_new := subject.other_address():
-                for_report = old_and_new
+                for_report, too_many = old_and_new, "records would change"
                 if isinstance(subject, HostSubject):
                     for_report = subject.with_tunnels(old_and_new)
-                reason = self._subjects.why_retargeted()
+                    too_many = "hosts would change their backend or tunnel"
+                reason = f"too many {too_many} in one run ({wording.setting('maxRetargeted')})"
                 yield GuardedChange(
                     Verdict.RETARGETED, subject, for_report, reason, difference_0_2=old_and_new
                 )
@@ -267,8 +254,12 @@ class Verdicts:
         over_limit_alone = set(
             removals.beyond_limits(new_removals, not_gone, memory, subjects.live_counts)
         )
+        limit = f"records ({wording.setting('maxRemovals')})"
+        if isinstance(subjects, HostSubjects):
+            limit = f"hosts ({wording.setting('maxRemovals')}, {wording.setting('removalWindow')})"
         for removal in new_removals:
-            subject, reason = to_remove[removal.name], subjects.why_removed()
+            subject = to_remove[removal.name]
+            reason = f"the removals would exceed the limit for {limit}"
             if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
                 reason = f"{cause.text}, but {reason}"
             change = _removal(Verdict.REMOVED, subject, reason)

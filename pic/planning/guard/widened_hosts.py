@@ -15,7 +15,7 @@ from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
-from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
+from pic.model.policy import LOGINS, MEMBERS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, needing_approval, restrict
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
@@ -88,17 +88,16 @@ def default_logins(
     }
     if not (is_on or had_default_login):
         return set()
-    found = set()
     ingresses = request.snapshot.sources_by_key()
-    for host in declared:
+
+    def has_default_login(host: str) -> bool:
         resource = planned.get(host)
         if resource is None or resource.held or not resource.spec.http.sso:
             # Its sources did not decide this login, so the login still has its earlier cause.
-            if host in had_default_login:
-                found.add(host)
-        elif is_on and _lacks_login_annotations(resource, ingresses):
-            found.add(host)
-    return found
+            return host in had_default_login
+        return is_on and _lacks_login_annotations(resource, ingresses)
+
+    return set(filter(has_default_login, declared))
 
 
 def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
@@ -244,13 +243,12 @@ class _WidenedHost:
         for them.
         """
         host, what = self.host, " and ".join(lost)
+        locks = host.entry.access.locks
         lost_annotations = [change_reasons.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
-            lock_annotations = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
-            lost_annotations += [
-                *lock_annotations,
-                *([change_reasons.SSO] if host.entry.sso or not lock_annotations else []),
-            ]
+            lost_annotations += (SECRET_REFS[it] for it in locks)
+            if host.entry.sso or not locks:
+                lost_annotations.append(change_reasons.SSO)
         details = change_reasons.unasked(self.resource, self.ingresses, lost_annotations).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
         # `dropped` is empty if pic is not sure that an annotation was removed.
@@ -261,8 +259,7 @@ class _WidenedHost:
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
         if lost == [LOGIN] and change_reasons.SSO not in lost_annotations:
-            methods = (word for lock, word in LOCKS.items() if lock in host.entry.access.locks)
-            meanwhile = f"keeps its {' and '.join(methods)}"
+            meanwhile = f"keeps its {' and '.join(LOCKS[it] for it in locks)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
             # A held host is planned in its live form, so its Ingress may still ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
@@ -314,23 +311,24 @@ class _WidenedHost:
         """
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
-        change = GuardedChange(
+        # `meanwhile` tells the user what the host does until the approval.
+        meanwhile = ""
+        if all(it.part in MEMBERS for it in found):
+            # A login for administrators has no roles or users that it could keep.
+            members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
+            meanwhile = f"lets in no further {members}"
+        elif all(it.part is Part.RULES for it in found):
+            # The removal of an allow rule does not wait, so the host may not keep all its rules.
+            meanwhile = "gets only the rule changes that keep visitors out"
+        return GuardedChange(
             Verdict.WEAKENED,
             self.host,
             difference,
             reason,
             difference_0_2=difference_0_2,
             parts=parts,
+            meanwhile=meanwhile,
         )
-        # `meanwhile` tells the user what the host does until the approval.
-        if all(it.part in (Part.ROLES, Part.USERS) for it in found):
-            # A login for administrators has no roles or users that it could keep.
-            members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
-            return replace(change, meanwhile=f"lets in no further {members}")
-        if all(it.part is Part.RULES for it in found):
-            # The removal of an allow rule does not wait, so the host may not keep all its rules.
-            return replace(change, meanwhile="gets only the rule changes that keep visitors out")
-        return change
 
 
 def _difference(found: Sequence[Widening]) -> Difference:
@@ -364,7 +362,7 @@ def report_unapproved(
             f" {wording.setting('tenants')} is one and {wording.setting('maxWeakened')} is not"
             f" set. To hold such changes, set {wording.setting('maxWeakened')} to 0"
         )
-        notices.put(Notice(Reason.OPENED_UNAPPROVED, change.subject.about, message, host))
+        notices.put(Notice(Reason.OPENED_UNAPPROVED, subject.about, message, host))
 
 
 def supported_by_crd(
@@ -377,6 +375,7 @@ def supported_by_crd(
     """
     if request.snapshot.schema.protection:
         return dict(resources)
+    supported = {}
     for host, resource in resources.items():
         entry = request.memory.entry(host)
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
@@ -387,10 +386,6 @@ def supported_by_crd(
             )
             about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
             notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, about, message, host))
-    return {host: _without_protection(resource) for host, resource in resources.items()}
-
-
-def _without_protection(resource: Resource) -> Resource:
-    """Return a resource without the fields for the login and the block."""
-    http = replace(resource.spec.http, sso=None, block_access=None)
-    return replace(resource, spec=replace(resource.spec, http=http))
+        http = replace(resource.spec.http, sso=None, block_access=None)
+        supported[host] = replace(resource, spec=replace(resource.spec, http=http))
+    return supported

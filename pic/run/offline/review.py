@@ -186,7 +186,8 @@ def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:
     yield _UNKNOWN
     if settings.assumption:
         yield settings.assumption
-    if not (changes.held or any(it.live_count or it.planned_count for it in changes.parts)):
+    parts = changes, changes.records
+    if not (changes.held or any(it.live_count or it.planned_count for it in parts)):
         yield _NO_HOSTS
     if changes.no_host_survives:
         yield _NOTHING_SURVIVES.format("hosts")

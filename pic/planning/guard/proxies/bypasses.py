@@ -11,6 +11,7 @@ from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
+from pic.planning.ownership import moves
 
 
 def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
@@ -58,7 +59,7 @@ def change(
     if not lost:
         return None
     what = " and ".join(sorted(lost))
-    backends = ", ".join(sorted({f"{it.ip}:{it.port}" for it in planned.spec.targets}))
+    backends = moves.backends_in_words(planned.spec)
     reason = f"the host would lead to {backends}, so visitors would no longer pass {what}"
     # This describes the host while the change is held.
     stays = f"way through {before.address}" if host.live else "unpublished state"

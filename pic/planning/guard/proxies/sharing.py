@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.model.plan import Resource
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
@@ -82,7 +82,9 @@ class SharedHostGuard:
             return
         # This is None unless the host is live or in the register.
         known_host = self._hosts.known.get(planned.host)
-        is_behind = known_host and self._is_live_behind(known_host, virtual_host)
+        live = known_host.live if known_host else None
+        # A live object that Kubernetes is deleting (`going`) does not count.
+        is_behind = live and not live.going and self._leads_to(live, virtual_host)
         if known_host and is_behind and not moves.changes_owners(known_host.entry, planned):
             self._judge_live(known_host, planned, virtual_host)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
@@ -139,15 +141,12 @@ class SharedHostGuard:
 
     def _only_stays(self, host: str, virtual_host: VirtualHost) -> bool:
         """Say whether a hold keeps a host at a proxy that its sources leave, and nobody judged."""
-        planned = self._hosts.planned.get(host)
-        wanted = planned and self._virtual_hosts.at(planned)
-        return not (wanted and wanted.proxy.address == virtual_host.proxy.address)
+        return not self._leads_to(self._hosts.planned.get(host), virtual_host)
 
-    def _is_live_behind(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
-        """Say whether a host is live, and its backend already is this virtual host's proxy."""
-        # A live object that Kubernetes is deleting (`going`) does not count.
-        now = self._virtual_hosts.at(host.live) if host.live and not host.live.going else None
-        return now is not None and now.proxy.address == virtual_host.proxy.address
+    def _leads_to(self, host: Resource | LiveResource | None, virtual_host: VirtualHost) -> bool:
+        """Say whether the backend of a planned or a live host is this virtual host's proxy."""
+        found = self._virtual_hosts.at(host) if host else None
+        return found is not None and found.proxy.address == virtual_host.proxy.address
 
     def _logins(self, resource: Resource, virtual_host: VirtualHost) -> ProxyLogins:
         """Return the logins at a host's proxy, compared with those in the register.
