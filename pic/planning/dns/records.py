@@ -13,7 +13,7 @@ from pic.core.remedies import Deploy
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
+from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.dns import stack_conflicts
@@ -28,7 +28,8 @@ from pic.planning.dns.requests import (
 )
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts, markers
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.ownership.limits import Limits
+from pic.planning.ownership.memory import Memory, Ownership, PlanRequest
 from pic.planning.sources import deletions
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
@@ -135,10 +136,11 @@ def plan(
     for gateway in snapshot.gateways:
         report_misplaced(gateway.source, notices)
     requests = requests_of_all(snapshot, settings, notices)
+    memory = memory or Memory(Ownership(""), Limits(settings))
     return _RecordPlanner(snapshot, settings, notices, memory).desired(requests)
 
 
-def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRecord]:
+def perhaps_wanted(snapshot: Snapshot, memory: Memory) -> Iterator[LiveRecord]:
     """Yield the live records that pic must keep, because it cannot read their source's hosts.
 
     If any source could not be parsed, every record is kept. If a source has misspelt the annotation
@@ -150,11 +152,15 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRe
         yield from records
         return
     namespaces = {ingress.namespace for ingress in snapshot.ingresses if hides_hosts(ingress)}
-    routes = _routes_without_listeners(snapshot, memory) if memory else set()
+    statuses = Statuses(snapshot, memory.limits.settings)
+    # Each route is spelt as in the register, such as `("apps", "HTTPRoute/web")`.
+    routes = {
+        (it.namespace, it.owner.entry) for it in snapshot.ingresses if lacks_listeners(it, statuses)
+    }
     if not (namespaces or routes):
         return
     for record in records:
-        entry = memory.record(record_id(record)) if memory else None
+        entry = memory.record(record_id(record))
         if (
             entry is None
             or entry.namespace in namespaces
@@ -163,36 +169,19 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRe
             yield record
 
 
-def _routes_without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str]]:
-    """Return the routes that want DNS records for the hosts of listeners that pic cannot find.
-
-    Each is spelt as in the register, such as `("apps", "HTTPRoute/web")`.
-    """
-    statuses = Statuses(snapshot, memory.limits.settings)
-    routes = (it for it in snapshot.ingresses if lacks_listeners(it, statuses))
-    return {(it.namespace, it.owner.entry) for it in routes}
-
-
-def _owners_first(requests: list[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
+def _owners_first(requests: list[DnsRequest], memory: Memory) -> list[DnsRequest]:
     """Return the requests for a host: first those of the namespace that owns it, then by age."""
-    if memory is None:
-        return requests
     entries = (memory.last_record(f"{requests[0].host}/{family}") for family in Family)
     owners = {entry.namespace for entry in entries if entry}
     # The sort is stable, so within each group the requests stay in the order of their age.
     return sorted(requests, key=lambda request: request.ingress.namespace not in owners)
 
 
-def _order(record: Record | LiveRecord) -> tuple[HostFamily, str]:
-    """Return the key that sorts DNS records by host, family and address."""
-    return record.key, record.ip
-
-
 class _RecordPlanner:
     """Turns the requests into the desired records. It serves one call of `plan`."""
 
     def __init__(
-        self, snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory | None
+        self, snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory
     ) -> None:
         """Sort the live records into this stack's and those of other owners.
 
@@ -204,7 +193,7 @@ class _RecordPlanner:
         self._is_read = snapshot.records is not None
         self._ours: dict[str, dict[HostFamily, LiveRecord]] = {}
         self._others: dict[HostFamily, list[LiveRecord]] = {}
-        for record in sorted(snapshot.records or (), key=_order):
+        for record in sorted(snapshot.records or (), key=RECORD_ORDER):
             if record.ours:
                 # An interrupted update leaves two records of one family. Only one can be declared.
                 self._ours.setdefault(record.host, {}).setdefault(record.key, record)
@@ -235,7 +224,7 @@ class _RecordPlanner:
             it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT
         )
         return Desired(
-            records=tuple(sorted(records, key=_order)),
+            records=tuple(sorted(records, key=RECORD_ORDER)),
             refused_records=(*requests.refused, *self._refused),
             conflicts=frozenset(conflicting_hosts),
             foreign_records=frozenset(self._hosts_with_foreign_record),
@@ -266,10 +255,14 @@ class _RecordPlanner:
         requests = [request.preferring(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
         agreeing = [it for it in requests if it.addresses in (winner.addresses, addresses)]
-        owners = tuple(dict.fromkeys(request.owner for request in agreeing))
+        owners = tuple(dict.fromkeys(request.ingress.owner for request in agreeing))
         for request in requests:
             if request.addresses is not None and request not in agreeing:
-                self._refuse(request.ingress, host, _conflict(request, winner.ingress))
+                message = (
+                    f"the DNS record of {host} belongs to {winner.ingress.about.title}, which had"
+                    " it first and requests another address"
+                )
+                self._refuse(request.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
         # A shadow is something that Pi-hole prefers to the record, such as a CNAME.
         if shadow := self._snapshot.shadows.get(host):
             message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
@@ -286,8 +279,6 @@ class _RecordPlanner:
 
     def _remembered_addresses(self, host: str) -> list[str]:
         """Return the addresses that the register has for the DNS records of a host."""
-        if self._memory is None:
-            return []
         entries = (self._memory.record(f"{host}/{family}") for family in Family)
         return [entry.ip for entry in entries if entry]
 
@@ -313,7 +304,7 @@ class _RecordPlanner:
         """
         others = self._others.get(record.key, [])
         is_live, memory = record.key in self._ours.get(record.host, {}), self._memory
-        if memory and memory.other_stacks and self._is_read:
+        if memory.other_stacks and self._is_read:
             stack_problem = stack_conflicts.problem(record, others, memory, is_live=is_live)
             if stack_problem and stack_problem.reason is Reason.HOST_CONFLICT:
                 self._refuse(ingress, record.host, stack_problem)
@@ -321,12 +312,10 @@ class _RecordPlanner:
             if stack_problem:
                 self._notices.add(ingress, stack_problem)
                 return True
-        if record.held or not others:
-            return True
-        if memory and _are_from_former_id(record, others, memory):
+        if record.held or not others or _are_from_former_id(record, others, memory):
             return True
         shadowed = record.host in self._snapshot.shadows
-        other = conflicts.holder(memory.other_records(record_id(record))) if memory else None
+        other = conflicts.holder(memory.other_records(record_id(record)))
         stack = other.stack if other else ""
         problem = foreign_problem(
             record, others, self._settings, ours=is_live, shadowed=shadowed, stack=stack
@@ -338,15 +327,6 @@ class _RecordPlanner:
         if not is_live:
             self._refused.append(RefusedClaim(ingress, record.host, problem))
         return is_live
-
-
-def _conflict(request: DnsRequest, older: Ingress) -> Problem:
-    """Return the problem of a request whose record belongs to `older`, at another address."""
-    message = (
-        f"the DNS record of {request.host} belongs to {older.about.title}, which"
-        " had it first and requests another address"
-    )
-    return Problem(Reason.HOST_CONFLICT, message, request.host)
 
 
 def _are_from_former_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
@@ -374,37 +354,25 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
     memory, snapshot = request.memory, request.snapshot
     if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
         return
-    _report_edited(request, snapshot.records, notices)
-    live = {record_id(record) for record in snapshot.records}
-    entries = memory.stored.records
-    # The register is written first, so it also has the records that Pi-hole then rejected.
-    failed = snapshot.failures.get(memory.ownership.stack, {})
-    remembered = [
-        name for name in map(record_id, planned) if name in entries and name not in failed
-    ]
-    lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
-    if lost:
-        shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
-        message = f"Pi-hole lacks {len(lost)} of the records that pic created: {shown}"
-        about = Ref("Pi-hole", "", request.settings.pihole_url)
-        notices.put(Notice(Reason.RECORDS_LOST, about, message))
+    about = Ref("Pi-hole", "", request.settings.pihole_url)
+    registered = {name: it.ip for name, it in memory.stored.records.items() if not it.gone}
 
-
-def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
-    """Report pic's records whose line in Pi-hole now has a name that a user has added.
-
-    A line has one address and its names. After such an edit, pic no longer manages the record.
-    """
-    ours = {record_id(it) for it in live if it.ours}
-    registered = {
-        (it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone
-    }
-    shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
-    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in registered} - ours:
+    # A line has one address and its names. Once a user adds a name, pic no longer manages it.
+    shared = (it for it in snapshot.records if not it.alone and it.maker is Maker.UNKNOWN)
+    edited = {record_id(it) for it in shared if registered.get(record_id(it)) == it.ip}
+    edited -= {record_id(it) for it in snapshot.records if it.ours}
+    if edited:
         message = (
             f"the line of {markers.listed(edited)} was edited in Pi-hole, so pic no longer changes"
             " or deletes it. Delete the line, put your own names on another line, and"
             f" {wording.step(Deploy())}"
         )
-        about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))
+
+    # The register is written first, so it also has the records that Pi-hole then rejected.
+    failed = snapshot.failures.get(memory.ownership.stack, {})
+    missing = set(registered).difference(map(record_id, snapshot.records), failed)
+    if lost := sorted(name for name in map(record_id, planned) if name in missing):
+        shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
+        message = f"Pi-hole lacks {len(lost)} of the records that pic created: {shown}"
+        notices.put(Notice(Reason.RECORDS_LOST, about, message))

@@ -48,11 +48,11 @@ class Chains:
     """Follows the requests to the hosts of one snapshot."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings, endpoints: Endpoints) -> None:
-        self._snapshot, self._settings = snapshot, settings
+        self._snapshot = snapshot
         self._services = Services(snapshot, settings, endpoints)
         self._tunnels = {(it.namespace, it.name): it for it in snapshot.tunnels or ()}
         published = snapshot.published or Published()
-        self._private_unread = published.private_unread
+
         self._sites = {it.id: it for it in published.sites}
         self._targets = {it.id: it.targets for it in published.resources}
 
@@ -110,7 +110,7 @@ class Chains:
         """
         steps: list[LinkResult] = [_with_advice_if_unfinished(it, live) for it in problems]
         failing_links = {it.link for it in problems if it.readiness is not ReadyState.READY}
-        if live.policy.private and self._private_unread:
+        if live.policy.private and self._snapshot.private_unread:
             return [*steps, *_unchecked("pic cannot list the private resources")]
         if Link.RESOURCE not in failing_links:
             steps += _resource(explained, live)
@@ -201,18 +201,13 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
         message = stop.message or "nothing asks pic to expose this host"
         yield Step(link, State.BROKEN, message, reason=stop.reason, repeats=stop)
     elif explained.observed:  # pic has read a cluster, and not only files
-        yield Step(Link.RESOURCE, State.BROKEN, _undeployed(explained), wording.sentence(Deploy()))
+        # The target's own sentence for a host that does not exist.
+        message = explained.kind.absent
+        if explained.entry and not explained.entry.gone:
+            message += ", although the register lists it. Someone may have deleted it"
+        yield Step(Link.RESOURCE, State.BROKEN, message, wording.sentence(Deploy()))
     else:
         yield from _unchecked("pic has read only files")
-
-
-def _undeployed(explained: Explanation) -> str:
-    """Return the message for a planned host that has no live resource."""
-    # The target's own sentence for a host that does not exist.
-    message = explained.kind.absent
-    if explained.entry and not explained.entry.gone:
-        message += ", although the register lists it. Someone may have deleted it"
-    return message
 
 
 def _unchecked(why: str) -> list[Step]:
@@ -232,11 +227,8 @@ def _with_advice_if_unfinished(problem: HostProblem, live: LiveResource) -> Host
     """
     if problem.link is not Link.RESOURCE or not live.is_unfinished:
         return problem
-    if problem.state is State.PENDING:
-        problem = replace(problem, may_stop=True)
-    if not problem.advice:
-        problem = replace(problem, advice=live.kind.unfinished)
-    return problem
+    may_stop = problem.may_stop or problem.state is State.PENDING
+    return replace(problem, may_stop=may_stop, advice=problem.advice or live.kind.unfinished)
 
 
 def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
@@ -255,7 +247,7 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         *(by_part[it] for it in by_part if it not in (Part.LINKS, Part.CLIENTS)),
     ]
     needs_no_change = explained.ending is Ending.EXPOSED and not explained.change.action
-    if needs_no_change and all(it.basis is Basis.READ for it in knowledge_of_parts):
+    if needs_no_change and all(it.is_read for it in knowledge_of_parts):
         when = readings.age(knowledge_of_parts, explained.now)
         message += f", and was as planned {when}" if when else ", as planned"
     yield Step(Link.RESOURCE, State.OK, message)

@@ -104,7 +104,7 @@ class HostIndex:
         self.spellings: Mapping[Key, Mapping[str, str]] = {
             it.key: _host_spellings(it) for it in snapshot.ingresses
         }
-        self.fates = self._fates(plan.sources)
+        self.fates = _grouped(self._fates(plan.sources))
         self.resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         # For a DNS record, holds and failures name an id such as `app.example.com/A`, not a host.
         self.held = _grouped((it.host.partition("/")[0], it) for it in plan.held)
@@ -118,9 +118,8 @@ class HostIndex:
 
     def _fates(
         self, sources: Sequence[SourceAccount]
-    ) -> Mapping[str, Sequence[tuple[SourceAccount, HostFate]]]:
-        """Return, for each host, every Ingress that names it, with the outcome at that Ingress."""
-        fates: dict[str, list[tuple[SourceAccount, HostFate]]] = defaultdict(list)
+    ) -> Iterator[tuple[str, tuple[SourceAccount, HostFate]]]:
+        """Yield each host with every Ingress that names it, and the outcome at that Ingress."""
         for source in sources:
             # Reversed, so that the first outcome counts if a host has several.
             by_host = {fate.host: fate for fate in reversed(source.hosts)}
@@ -129,8 +128,7 @@ class HostIndex:
                 for host in self.spellings.get(source.about.key, ()):
                     by_host.setdefault(host, HostFate(host, Ending.IGNORED, source.stop))
             for host, fate in by_host.items():
-                fates[host].append((source, fate))
-        return fates
+                yield host, (source, fate)
 
 
 def _host_spellings(ingress: Ingress) -> Mapping[str, str]:
@@ -141,8 +139,9 @@ def _host_spellings(ingress: Ingress) -> Mapping[str, str]:
     spellings: dict[str, str] = {}
     # A Service may list thousands of ports, and reports show only the first ones.
     most = MOST_PORTS if ingress.kind == SERVICE else None
-    for rule in (it for it in islice(ingress.rules, most) if it.host):
-        spellings.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
+    for rule in islice(ingress.rules, most):
+        if rule.host:
+            spellings.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
     return spellings
 
 
@@ -184,6 +183,7 @@ def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
 
 
 _DEFAULTS = Settings()
+_BEST_FIRST = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
 DEFAULT, LIVE = "default", "live object"
 _LOCK_OF_ANNOTATION = {name: lock for lock, name in SECRET_REFS.items()}
 
@@ -379,7 +379,9 @@ class Explainer:
         """Return everything that the plan, the register and the cluster say about a host."""
         index = self._index
         # The sources that ask for the host, beginning with the one that gets it.
-        claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
+        claimants = tuple(
+            sorted(self._claimants(host), key=lambda it: _BEST_FIRST.index(it.fate.ending))
+        )
         resource, change = index.resources.get(host), index.changes.get(host)
         held_changes = tuple(index.held.get(host, ()))
 
@@ -406,7 +408,7 @@ class Explainer:
             ending,
             stop,
             claimants,
-            tuple(self._facts(host, resource)),
+            tuple(self._facts(claimed_host, resource)) if claimed_host else (),
             tuple(self._paths(host)),
             resource,
             held_changes,
@@ -414,7 +416,10 @@ class Explainer:
             _planned_action(change),
             self.register.get(host),
             tuple(index.notices.get(host, ())),
-            tuple(self._records(host)),
+            tuple(
+                replace(it, error=self.record_errors.get((host, it.family), ""))
+                for it in index.records.get(host, ())
+            ),
             index.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
             self.snapshot.now,
@@ -427,24 +432,15 @@ class Explainer:
             is_foreign=host in self.foreign_hosts,
         )
 
-    def _records(self, host: str) -> Iterator[RecordFact]:
-        """Yield the DNS records of a host, each with its error from `pic status`."""
-        for record in self._index.records.get(host, ()):
-            yield replace(record, error=self.record_errors.get((host, record.family), ""))
-
     def _claimants(self, host: str) -> Iterator[Claimant]:
         """Yield each Ingress that has a rule for a host, with its class and its outcome."""
         for source, fate in self._index.fates.get(host, ()):
             if self.snapshot.hosts_unread and fate.ending is Ending.IGNORED:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
-            claim = self._claim(host, key)
+            claim = next((it for it in self.log.every(Claim, key) if it.host == host), None)
             rule = claim.rule_host if claim else self._index.spellings.get(key, {}).get(host, host)
             yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
-
-    def _claim(self, host: str, key: Key) -> Claim | None:
-        """Return the claim of the Ingress with this key on a host; None if it has made none."""
-        return next((it for it in self.log.every(Claim, key) if it.host == host), None)
 
     def _class_facts(self, key: Key) -> Iterator[Fact]:
         """Yield the values that decide whether pic selects a source: class, Gateway, `enabled`.
@@ -467,11 +463,8 @@ class Explainer:
         if enabled in ingress.annotations:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
 
-    def _facts(self, host: str, resource: Resource | None) -> Iterator[Fact]:
+    def _facts(self, claimed: ClaimedHost, resource: Resource | None) -> Iterator[Fact]:
         """Yield the tunnel, domain and access settings of a host, each with where it was set."""
-        claimed = self.log.last(ClaimedHost, host)
-        if claimed is None:
-            return
         first = claimed.claims[0]
         selected = self.log.last(Selected, first.ingress.key)
         if selected is None:
@@ -494,7 +487,7 @@ class Explainer:
         regex = f"{annotations.PREFIX}path-regex"
         is_set = regex in first.ingress.annotations
         origin = f"annotation {regex}" if is_set else DEFAULT
-        yield Fact("path-regex", _true_or_false(first.options.path_regex), origin)
+        yield Fact("path-regex", "true" if first.options.path_regex else "false", origin)
 
     def _tunnel(self, claim: Claim, selected: Selected) -> Fact:
         """Return the tunnel of a claim with its status, and the setting that names the tunnel."""
@@ -527,9 +520,8 @@ class Explainer:
             ("block-access", block_claims, http and http.block_access, LIVE),
         ):
             origin = self._annotation_origin(name, claims_that_ask, claims)
-            if not origin:
-                origin = fallback if is_on else DEFAULT
-            yield Fact(name, _true_or_false(bool(is_on or claims_that_ask)), origin)
+            value = "true" if is_on or claims_that_ask else "false"
+            yield Fact(name, value, origin or (fallback if is_on else DEFAULT))
 
     def _annotation_origin(
         self, name: str, asking: Sequence[Claim], claims: Sequence[Claim]
@@ -543,15 +535,14 @@ class Explainer:
         """
         key = f"{annotations.PREFIX}{name}"
         # An annotation that lists roles or users turns the login on too.
-        if name == "sso" and (members_origin := _members_annotation(asking)):
-            return members_origin
+        if name == "sso" and (origin := _first_annotation(asking, annotations.IMPLY_SSO)):
+            return origin
         for claim in asking:
             selected = self.log.last(Selected, claim.ingress.key)
             if selected and key in selected.inherited:
                 return f"annotation {key} of Gateway {selected.class_name}"
-        for claim in asking or claims:
-            if key in claim.ingress.annotations:
-                return f"annotation {key} of {claim.ingress.about.short}"
+        if origin := _first_annotation(asking or claims, [name]):
+            return origin
         # A claim has the protection without the exact annotation, so it was misspelt.
         return _misspelling(name, asking[0]) if asking else ""
 
@@ -561,14 +552,12 @@ class Explainer:
         if routing is None:
             return
         for route in routing.routes:
-            target, origin = route.target, route.scheme_origin
-            is_default_scheme = self.settings.backend_scheme == _DEFAULTS.backend_scheme
             # `method` is the backend's scheme. Without one, no origin of a scheme is shown.
-            if not target.method:
-                origin = ""
-            elif is_default_scheme and origin == wording.setting("backendScheme"):
+            origin = route.scheme_origin if route.target.method else ""
+            is_default_scheme = self.settings.backend_scheme == _DEFAULTS.backend_scheme
+            if is_default_scheme and origin == wording.setting("backendScheme"):
                 origin = DEFAULT
-            yield PathFact(route.written, route.ingress.about, origin, target=target)
+            yield PathFact(route.written, route.ingress.about, origin, target=route.target)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 
@@ -586,10 +575,10 @@ def _misspelling(name: str, claim: Claim) -> str:
     return f"another spelling of {annotations.PREFIX}{correct_name} at {claim.ingress.about.short}"
 
 
-def _members_annotation(claims: Sequence[Claim]) -> str:
-    """Name the first annotation that requires a login without `sso`; else empty."""
+def _first_annotation(claims: Sequence[Claim], names: Sequence[str]) -> str:
+    """Name the first of some annotations that a claim has, with its source; else empty."""
     for claim in claims:
-        for name in annotations.IMPLY_SSO:
+        for name in names:
             key = f"{annotations.PREFIX}{name}"
             if key in claim.ingress.annotations:
                 return f"annotation {key} of {claim.ingress.about.short}"
@@ -631,20 +620,9 @@ def _secret(lock: str, claim: Claim, resource: Resource | None) -> str:
     return requested_stamp.title
 
 
-def _rank(fate: HostFate) -> int:
-    """Return a sort key that puts the Ingress that has a host before those that do not get it."""
-    order = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
-    return order.index(fate.ending)
-
-
 def _domain_origin(basis: DomainBasis) -> str:
     """Name the setting, annotation or other source that decided the base domain of a host."""
     if basis is DomainBasis.SETTING:
         return wording.setting("domains")
     is_annotation = basis is DomainBasis.ANNOTATION
     return f"annotation {annotations.PREFIX}domain-name" if is_annotation else basis.value
-
-
-def _true_or_false(flag: bool | None) -> str:  # noqa: FBT001 - it turns a flag into a word
-    """Return a flag as an annotation spells it."""
-    return "true" if flag else "false"

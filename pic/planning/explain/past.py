@@ -11,7 +11,7 @@ from enum import StrEnum
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.plan import FieldChange
-from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
+from pic.model.register import AnyEntry, GoneBy, Register
 
 
 class What(StrEnum):
@@ -184,13 +184,14 @@ def of_host(past: HostHistory, host: str) -> HostHistory:
 def _register_events(register: Register) -> Iterator[Happening]:
     """Yield the creation and the removal of each host and DNS record in the register."""
     for _, entry in sorted(register.hosts.items()):
-        # The key is the namespace and the name of the host's object.
-        place, access = "/".join(entry.key), _first_access(entry)
+        # The register has only the latest access level. A `serial` above 1 means that the entry has
+        # changed, so the first level may have been different.
+        access = "" if entry.serial > 1 else entry.declared.level.value
         creation = Happening(
             entry.since,
             entry.host,
             What.EXPOSED,
-            place,
+            "/".join(entry.key),
             access,
             remark=REGISTER,
             namespaces=entry.key[:1],
@@ -203,25 +204,20 @@ def _register_events(register: Register) -> Iterator[Happening]:
         yield from _creation_and_removal(creation, record)
 
 
-def _creation_and_removal(
-    creation: Happening, entry: HostEntry | RecordEntry
-) -> Iterator[Happening]:
+def _creation_and_removal(creation: Happening, entry: AnyEntry) -> Iterator[Happening]:
     """Yield the creation of a host or a record, and its removal if the register has one."""
     yield creation
     # `gone` is the time of the removal, and `gone_by` its cause.
     if entry.gone:
         remark = REASONS[entry.gone_by] if entry.gone_by else REGISTER
-        removal = replace(creation, time=entry.gone, what=What.REMOVED, access="")
-        yield replace(removal, remark=remark, gone_by=entry.gone_by)
-
-
-def _first_access(entry: HostEntry) -> str:
-    """Return the access level that a host began with, such as `login`; empty if it is unknown.
-
-    The register has only the latest level. A `serial` above 1 means that the entry has changed, so
-    the first level may have been different.
-    """
-    return "" if entry.serial > 1 else entry.declared.level.value
+        yield replace(
+            creation,
+            time=entry.gone,
+            what=What.REMOVED,
+            access="",
+            remark=remark,
+            gone_by=entry.gone_by,
+        )
 
 
 def _clock_remarks(deployments: Sequence[Deployment]) -> Iterator[str]:

@@ -10,9 +10,8 @@ from pic.model.names import SERVICE
 from pic.model.plan import Snapshot
 from pic.model.problems import Link, State
 from pic.planning.explain.steps import Step, suspect
+from pic.planning.ownership import markers
 from pic.settings.parse import Settings
-
-_MOST_NAMED = 3
 
 
 class Services:
@@ -99,7 +98,9 @@ class Services:
             fix = "Mark an endpoint as ready in the EndpointSlice of the Service"
             if selector:
                 fix = f"To see why, run kubectl -n {service.namespace} describe pods -l {selector}"
-            message = f"{title} has endpoints, but none is ready ({_listed(endpoints)})"
+            message = (
+                f"{title} has endpoints, but none is ready ({markers.listed(_names(endpoints))})"
+            )
             return suspect(Link.ENDPOINTS, message, fix)
         where = ""
         if port:
@@ -144,13 +145,6 @@ def _without_port(title: str, port: ServicePort, selector: str) -> Step:
     return suspect(Link.ENDPOINTS, message, fix)
 
 
-def _names(endpoints: Sequence[Endpoint]) -> list[str]:
-    """Return the distinct names of endpoints, sorted."""
-    return sorted({it.name for it in endpoints})
-
-
-def _listed(endpoints: Sequence[Endpoint]) -> str:
-    """Return the first names of endpoints as text, and how many more there are."""
-    names = _names(endpoints)
-    more = len(names) - _MOST_NAMED
-    return ", ".join(names[:_MOST_NAMED]) + (f" and {more} more" if more > 0 else "")
+def _names(endpoints: Sequence[Endpoint]) -> set[str]:
+    """Return the distinct names of endpoints."""
+    return {it.name for it in endpoints}
