@@ -11,12 +11,9 @@ from pic.core.errors import ClusterError, FailureClass, PangolinError
 from pic.core.http import Timeouts
 from pic.core.json_values import Raw
 from pic.model.access import LOCKS as LOCK_WORDS
-from pic.model.access import NAMES
 from pic.model.ports import Port
 from pic.model.published import PublicResource
-from pic.planning.sources.annotations import PREFIX
 from pic.report.findings import USAGE, Finding, failed, passed, skipped, warned
-from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS
 from pic.settings.parse import Settings
 from pic.settings.ports import allows
 from pic.snapshot import assemble
@@ -30,12 +27,12 @@ from pic.targets.pangolin_api.client.reading import Reader
 LOCKS, PRIVATE, PORTS = "pangolin locks", "pangolin private", "pangolin ports"
 # An absent value might count as none, which removes a lock.
 _REFUSED = {"password": 0, "pincode": 0}
-# The annotation and the part of `Access` for each of these features of the self-test.
+# The feature of the self-test for each of these parts of `Access`.
 _LISTS = {
-    self_test.ROLES: ("sso-roles", "roles"),
-    self_test.USERS: ("sso-users", "users"),
-    self_test.WHITELIST: ("whitelist-emails", "emails"),
-    self_test.RULES: ("rules", "rules"),
+    "roles": self_test.ROLES,
+    "users": self_test.USERS,
+    "emails": self_test.WHITELIST,
+    "rules": self_test.RULES,
 }
 
 
@@ -66,7 +63,8 @@ def examine(
 
 def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
     """Return the optional features of the self-test that the sources or the register use."""
-    used, lists = needs.of(raw), _lists_in_use(raw)
+    used = needs.of(raw)
+    lists = {_LISTS[it] for it in needs.parts_in_use(raw) if it in _LISTS}
     features = {*lists, *(self_test.PORTS[it] for it, _ in _asked_ports(raw, settings))}
     if settings.read_secrets:
         features |= {LOCK_WORDS[it] for it in used.locks}
@@ -77,23 +75,6 @@ def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
         features |= {self_test.PRIVATE_ROLES} if self_test.ROLES in lists else set()
         features |= {self_test.PRIVATE_USERS} if self_test.USERS in lists else set()
     return features
-
-
-def _lists_in_use(raw: RawSnapshot) -> set[str]:
-    bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
-    keys = {key for body in bodies for key in _field(_field(body, "metadata"), "annotations")}
-    buckets = (_field(body, "data") for body in raw.objects.get(CONFIG_MAP, ()))
-    register = "".join(str(text) for data in buckets for text in data.values())
-    return {
-        feature
-        for feature, (annotation, part) in _LISTS.items()
-        if PREFIX + annotation in keys or f'"{NAMES[part]}":' in register
-    }
-
-
-def _field(body: Raw, name: str) -> Raw:
-    value = body.get(name)
-    return value if isinstance(value, dict) else {}
 
 
 def forbidden(

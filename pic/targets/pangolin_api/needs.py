@@ -3,23 +3,29 @@
 Each of them costs a request or an action of the key, which no other stack has to pay.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core.frozen import frozen
-from pic.model.access import NAMES, OTHER_COUNTRY
+from pic.core.json_values import Raw
+from pic.model.access import LOCKS, NAMES, OTHER_COUNTRY
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
 from pic.planning.ownership.memory import Memory, matches_settings
-from pic.planning.sources.annotations import MEMBERS, PREFIX
+from pic.planning.sources.annotations import PREFIX
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.loose import word
+from pic.snapshot.loose import part, word
 
 _VISIBILITY = f"{PREFIX}visibility"
-_LOCKS = {
+# The annotations that set these parts of `Access`.
+_ANNOTATIONS = {
+    "roles": "sso-roles",
+    "users": "sso-users",
+    "emails": "whitelist-emails",
+    "rules": "rules",
     "password": "password-secret-ref",
     "pincode": "pincode-secret-ref",
     "basic_auth": "basic-auth-secret-ref",
@@ -64,39 +70,42 @@ def asking(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
 
 def of(raw: RawSnapshot) -> Needs:
     """Return what the objects of a cluster need."""
-    bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
-    written = [_map(_map(body.get("metadata")).get("annotations")) for body in bodies]
-    keys = {key for annotations in written for key in annotations}
-    buckets = (_map(body.get("data")) for body in raw.objects.get(CONFIG_MAP, ()))
-    register = "".join(str(text) for data in buckets for text in data.values())
+    written, used = _annotations(raw), parts_in_use(raw)
     rules = str([it.get(f"{PREFIX}rules") for it in written]).lower().replace("_", "-")
-
-    def remembers(part: str) -> bool:
-        return f'"{NAMES[part]}":' in register
-
     return Needs(
-        any(PREFIX + it in keys for it in MEMBERS) or remembers("roles") or remembers("users"),
-        any(it.get(_VISIBILITY, "public") != "public" for it in written) or remembers("private"),
+        "roles" in used or "users" in used,
+        "private" in used or any(it.get(_VISIBILITY, "public") != "public" for it in written),
         any(it.get("responseHeaderModifier") for it in _filters(raw)),
-        frozenset(it for it, name in _LOCKS.items() if PREFIX + name in keys or remembers(it)),
-        providers=f"{PREFIX}sso-provider" in keys,
+        used.intersection(LOCKS),
+        providers=any(f"{PREFIX}sso-provider" in it for it in written),
         country_is_not=OTHER_COUNTRY in rules,
     )
 
 
-def _filters(raw: RawSnapshot) -> Iterator[Mapping[str, object]]:
+def parts_in_use(raw: RawSnapshot) -> frozenset[str]:
+    """Return the parts of `Access` that the register has, and the lists and locks of sources."""
+    keys = {key for annotations in _annotations(raw) for key in annotations}
+    buckets = (part(body, "data") for body in raw.objects.get(CONFIG_MAP, ()))
+    register = "".join(str(text) for data in buckets for text in data.values())
+    remembered = frozenset(it for it, name in NAMES.items() if f'"{name}":' in register)
+    return remembered.union(it for it, name in _ANNOTATIONS.items() if PREFIX + name in keys)
+
+
+def _annotations(raw: RawSnapshot) -> list[Raw]:
+    bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
+    return [part(body, "metadata", "annotations") for body in bodies]
+
+
+def _filters(raw: RawSnapshot) -> Iterator[Raw]:
     for body in raw.objects.get(HTTP_ROUTE, ()):
-        for rule in _maps(_map(body.get("spec")).get("rules")):
-            for part in (rule, *_maps(rule.get("backendRefs"))):
-                yield from _maps(part.get("filters"))
+        for rule in _maps(part(body, "spec"), "rules"):
+            for holder in (rule, *_maps(rule, "backendRefs")):
+                yield from _maps(holder, "filters")
 
 
-def _map(value: object) -> Mapping[str, object]:
-    return value if isinstance(value, dict) else {}
-
-
-def _maps(value: object) -> Iterator[Mapping[str, object]]:
-    return map(_map, value if isinstance(value, list) else ())
+def _maps(holder: Raw, name: str) -> Iterator[Raw]:
+    value = holder.get(name)
+    return map(part, value if isinstance(value, list) else ())
 
 
 def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory) -> Needs:

@@ -12,6 +12,7 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
+from pic.snapshot.loose import part
 
 OLDEST = "1.17"
 WORDS = ("public-resource", "resource")  # the newest first
@@ -51,19 +52,20 @@ def read(document: object, url: str) -> Dialect:
     Raises:
         PangolinError: It is no Pangolin, or too old.
     """
-    paths = _map(_map(document).get("paths"))
+    paths = part(document, "paths")
     for word in WORDS:
-        listing = _map(_map(paths.get(f"/org/{{orgId}}/{word}s")).get("get"))
+        listing = part(paths, f"/org/{{orgId}}/{word}s", "get")
         if listing:
-            if "pageSize" not in _query(listing):
+            if all(part(row).get("name") != "pageSize" for row in _list(listing, "parameters")):
                 raise too_old(url, "its lists have no pages")
             one = f"/{word}/{{resourceId}}"
+            match = part(_schema(paths, f"{one}/rule", "put"), "properties", "match")
             return Dialect(
                 word,
                 _body(paths, f"/org/{{orgId}}/{word}", "put"),
                 _body(paths, one, "post"),
                 _body(paths, f"{one}/target", "put"),
-                frozenset(_choices(_schema(paths, f"{one}/rule", "put"), "match")),
+                frozenset(map(str, _list(match, "enum"))),
             )
     raise PangolinError(
         f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
@@ -82,14 +84,9 @@ def too_old(url: str, sign: str) -> PangolinError:
     )
 
 
-def _map(value: object) -> Raw:
-    return value if isinstance(value, dict) else {}
-
-
-def _query(operation: Raw) -> set[object]:
-    parameters = operation.get("parameters")
-    rows = parameters if isinstance(parameters, list) else []
-    return {_map(row).get("name") for row in rows}
+def _list(holder: Raw, name: str) -> list[object]:
+    value = holder.get(name)
+    return value if isinstance(value, list) else []
 
 
 def _body(paths: Raw, path: str, method: str) -> frozenset[str]:
@@ -97,20 +94,12 @@ def _body(paths: Raw, path: str, method: str) -> frozenset[str]:
 
 
 def _schema(paths: Raw, path: str, method: str) -> Raw:
-    operation = _map(_map(paths.get(path)).get(method))
-    content = _map(_map(operation.get("requestBody")).get("content"))
-    return _map(_map(content.get("application/json")).get("schema"))
-
-
-def _choices(schema: Raw, name: str) -> Iterator[str]:
-    choices = _map(_map(schema.get("properties")).get(name)).get("enum")
-    yield from (str(choice) for choice in (choices if isinstance(choices, list) else ()))
+    return part(paths, path, method, "requestBody", "content", "application/json", "schema")
 
 
 def _properties(schema: Raw) -> Iterator[str]:
-    yield from _map(schema.get("properties"))
+    yield from part(schema, "properties")
     # A resource is one of several kinds, so its schema has alternatives.
     for word in ("allOf", "anyOf", "oneOf"):
-        parts = schema.get(word)
-        for part in parts if isinstance(parts, list) else ():
-            yield from _properties(_map(part))
+        for alternative in _list(schema, word):
+            yield from _properties(part(alternative))

@@ -4,7 +4,8 @@ import re
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.json_values import Raw, text
+from pic.core.json_values import text
+from pic.snapshot.loose import part
 from pic.targets.pihole.client.http import PiholeResponse
 
 # Seconds to wait after a 429, because Pi-hole sends no Retry-After header.
@@ -107,23 +108,23 @@ def rate_limited(answer: PiholeResponse) -> PiholeError:
 
 def error_key(answer: PiholeResponse) -> str:
     """Return the key of Pi-hole's error; empty if the answer has none."""
-    return text(_error(answer).get("key"))
+    return _error(answer, "key")
 
 
 def error_message(answer: PiholeResponse) -> str:
     """Return the message of Pi-hole's error; empty if the answer has none."""
-    return text(_error(answer).get("message"))
+    return _error(answer, "message")
 
 
 def position(answer: PiholeResponse) -> int | None:
     """Return the index of the line that Pi-hole complains about; None if it names no line."""
-    match = _LINE_NUMBER.search(text(_error(answer).get("hint")))
+    match = _LINE_NUMBER.search(_error(answer, "hint"))
     return int(match[1]) if match else None
 
 
 def complaint(answer: PiholeResponse) -> str:
     """Return what is wrong with the line that `position` names, in Pi-hole's words."""
-    hint = text(_error(answer).get("hint"))
+    hint = _error(answer, "hint")
     # Versions before 6.0.3 take the comment of a line for a host name.
     advice = "; Pi-hole before v6.0.3 accepts no comments: update it" if '("#' in hint else ""
     return _LINE_NUMBER.sub("", hint).removeprefix(": ") + advice
@@ -138,7 +139,7 @@ def _invalid(answer: PiholeResponse, action: str) -> PiholeError:
 
 
 def _forbidden(answer: PiholeResponse, action: str) -> PiholeError:
-    hint, message = text(_error(answer).get("hint")), error_message(answer)
+    hint, message = _error(answer, "hint"), error_message(answer)
     # A 403 has three causes, and only the English text of the answer tells them apart.
     for applies, remedy in (
         ("app_sudo" in hint, app_session_reads_only()),
@@ -152,13 +153,11 @@ def _forbidden(answer: PiholeResponse, action: str) -> PiholeError:
     )
 
 
-def _error(answer: PiholeResponse) -> Raw:
+def _error(answer: PiholeResponse, field: str) -> str:
     # A wrong password gets a 401 without this object.
-    error = answer.data.get("error")
-    return error if isinstance(error, dict) else {}
+    return text(part(answer.data, "error").get(field))
 
 
 def _quoted(answer: PiholeResponse) -> str:
-    error = _error(answer)
-    parts = (text(error.get("message")), text(error.get("hint")), answer.text)
-    return " ".join([str(answer.status), *(f"({part})" for part in parts if part)])
+    parts = (error_message(answer), _error(answer, "hint"), answer.text)
+    return " ".join([str(answer.status), *(f"({it})" for it in parts if it)])

@@ -9,8 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from urllib.parse import quote
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.json_values import MalformedError, Raw, mapping
+from pic.core.json_values import Raw
 from pic.model.plan import LiveRecord
+from pic.snapshot.loose import part
 from pic.targets.pihole.client import answers, hosts_lines, requests
 from pic.targets.pihole.client.hosts_lines import LineChange, Merged, Rules
 from pic.targets.pihole.client.http import PiholeResponse
@@ -215,13 +216,7 @@ def check_rights(session: Session) -> None:
 def config_value(answer: Raw, *path: str) -> object:
     """Return a value of Pi-hole's configuration; None if the answer has no such path."""
     # Pi-hole answers a path that it does not have with an empty object and status 200.
-    value: object = answer.get("config")
-    try:
-        for key in path:
-            value = mapping(value, key).get(key)
-    except MalformedError:
-        return None
-    return value
+    return part(answer, "config", *path[:-1]).get(path[-1])
 
 
 def _blamed(changes: Sequence[LineChange], answer: PiholeResponse) -> Sequence[LineChange]:
