@@ -13,7 +13,7 @@ from pic.model.published import Detail, DetailLevel, HostReading, Members, Publi
 from pic.model.resource_id import ResourceId
 from pic.targets.base.interface import HostReader
 from pic.targets.pangolin_api import access, forwarding, reading
-from pic.targets.pangolin_api.client import model, policies, private, readback, targets
+from pic.targets.pangolin_api.client import model, policies, readback, targets
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.reading import Reader
@@ -87,11 +87,7 @@ class ApiHostReader:
         if question.level is DetailLevel.WHOLE:
             return policies.whole(reader, row, self._members, managed)
         reader = reader.for_host(row)
-        live = (
-            private.live(reader, row.id, managed) if row.private else reader.live(row.id, managed)
-        )
-        if live is None:
-            raise GoneError(f"the resource of {row.host} was deleted during this run")
+        live = policies.existing(reader, row, managed)
         return live, policies.completed(reader, live, row, self._members, managed)
 
 

@@ -261,9 +261,8 @@ class _Conversion:
     def _is_unfinished(self, row: PublicResource) -> bool:
         """Say whether a run of ours was killed that had made it, but not marked it."""
         # The register is written before. Without targets, it is not public.
-        is_bare = row.name == row.host and not row.targets and is_usual(row)
-        is_marked = row.nice_id.startswith(MARK)
-        return is_bare and not is_marked and row.host in self.memory.register.hosts
+        is_bare = naming.is_unfinished(row) and not row.private
+        return is_bare and row.host in self.memory.register.hosts
 
     def _entry(self, row: PublicResource) -> HostEntry:
         entry = self.memory.register.hosts.get(row.host)

@@ -20,17 +20,16 @@ call continues from there.
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from threading import Lock
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw
+from pic.core.json_values import Raw
 from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
 from pic.model.resource_id import ResourceId
 from pic.model.servers import name_in
-from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps, targets
+from pic.targets.pangolin_api.client import naming, reading, steps, targets
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts, api_key, open_connection
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -41,6 +40,7 @@ from pic.targets.pangolin_api.client.errors import (
     is_passing,
 )
 from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
+from pic.targets.pangolin_api.client.memo import Memo
 from pic.targets.pangolin_api.client.model import ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
@@ -93,38 +93,26 @@ class Catalogue:
 
     def __init__(self, reader: Reader) -> None:
         self._reader = reader
-        self._lock = Lock()
-        self._rows: dict[ResourceId, PublicResource] | None = None
+        self._memo = Memo((PangolinError,))
         self._hosts: set[str] = set()
-        self._failure: PangolinError | None = None
 
     def may_have(self, host: str) -> bool:
         """Say whether a host had a resource when the list was read, or has been added since."""
-        with self._lock:
-            self._listed()
-            return host in self._hosts
+        self._memo.once("list", self._list)
+        return host in self._hosts
 
     def add(self, host: str) -> None:
         """Note that a host has a resource now, or may have."""
-        with self._lock:
-            self._hosts.add(host)
+        self._hosts.add(host)
 
     def row(self, resource: ResourceId) -> PublicResource | None:
         """Return a resource as the list had it; None if it did not have it."""
-        with self._lock:
-            return self._listed().get(resource)
+        return self._memo.once("list", self._list).get(resource)
 
-    def _listed(self) -> dict[ResourceId, PublicResource]:
-        if self._failure:
-            raise self._failure
-        if self._rows is None:
-            try:
-                self._rows = {row.id: row for row in self._reader.resources()}
-            except PangolinError as error:
-                self._failure = error
-                raise
-            self._hosts |= {row.host for row in self._rows.values()}
-        return self._rows
+    def _list(self) -> dict[ResourceId, PublicResource]:
+        rows = {row.id: row for row in self._reader.resources()}
+        self._hosts |= {row.host for row in rows.values()}
+        return rows
 
 
 @dataclass(slots=True)
@@ -264,10 +252,7 @@ class Client:
                 " published. Set flags.allow_raw_resources in its config.yml",
                 kind=FailureClass.INVALID,
             ) from error
-        try:
-            live = parse.live(row)
-        except MalformedError as error:
-            raise answers.broken(f"PUT {path}", str(error)) from error
+        live = reading.live_of(row, f"PUT {path}")
         if live.host != wanted.host:
             # Nothing is public yet, so it can go without a trace.
             self.delete(live.id)

@@ -14,19 +14,26 @@ T = TypeVar("T")
 
 
 class Memo:
-    """The results of requests, by their paths. Threads may share it."""
+    """The results of requests, by their paths or other names. Threads may share it.
 
-    def __init__(self) -> None:
+    Args:
+        lasting: The errors that count as a result, so that the request is not sent again.
+    """
+
+    def __init__(
+        self, lasting: tuple[type[PangolinError], ...] = (RejectedError, NoRouteError)
+    ) -> None:
+        self._lasting = lasting
         self._lock = Lock()
         self._results: dict[str, Any] = {}
 
     def once(self, path: str, read: Callable[[], T]) -> T:
-        """Return what the first `read` of a path returned, or raise its rejection again."""
+        """Return what the first `read` of a path returned, or raise its lasting error again."""
         with self._lock:
             if path not in self._results:
                 try:
                     self._results[path] = read()
-                except (RejectedError, NoRouteError) as error:
+                except self._lasting as error:
                     self._results[path] = error
             result: T = self._results[path]
         if isinstance(result, Exception):

@@ -6,7 +6,7 @@ from typing import Any
 
 from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw, integer
+from pic.core.json_values import Raw, integer, text
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
 from pic.model.backends import Backend
 from pic.model.pass_through import NO_VALUES, OptionValues
@@ -151,6 +151,11 @@ class Live(HostOrPort):
         """Return a switch; None if Pangolin does not say whether it is on."""
         value = self.fields.get(name)
         return value if isinstance(value, bool) else None
+
+    @property
+    def nice_id(self) -> str:
+        """Its niceId, which is the marker if pic has made it."""
+        return text(self.fields.get("niceId"))
 
     @property
     def in_force(self) -> AccessPolicy:

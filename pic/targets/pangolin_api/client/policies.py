@@ -87,12 +87,18 @@ def whole(
     """
     host = reader.for_host(row)
     try:
-        live = private.live(host, row.id, asked) if row.private else host.live(row.id, asked)
+        live = existing(host, row, asked)
     except RejectedError as error:
         return str(error), read(host, row, members, EVERYTHING)
+    return live, read(host, row, members, EVERYTHING)
+
+
+def existing(reader: Reader, row: PublicResource, asked: Access) -> Live:
+    """Read a resource of the list with the parts that are asked for, or raise a `GoneError`."""
+    live = private.of_either_kind(reader, row.id, asked)
     if live is None:
         raise GoneError(f"the resource of {row.host} was deleted during this run")
-    return live, read(host, row, members, EVERYTHING)
+    return live
 
 
 def read(

@@ -4,14 +4,12 @@ Only the list has their sites. They have one switch for both a block and a disab
 name says which of them is meant.
 """
 
-from dataclasses import replace
-
 from pic.core.json_values import Raw, integer, sequence, text
 from pic.model.access import Asked
 from pic.model.published import ListedSite, PublicResource, PublicTarget
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse
-from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
+from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
 from pic.targets.pangolin_api.client.reading import Reader, ResourceReader
 
@@ -47,29 +45,19 @@ def live(reader: Reader, number: ResourceId, wanted: Asked | None = None) -> Liv
     if found is None or wanted is None:
         return found
     try:
-        for part, asked, read in (("roles", wanted.roles, _roles), ("users", wanted.users, _users)):
-            try:
-                found = found if asked is None else read(reader, found)
-            except RejectedError as error:
-                found = replace(found, unread={**found.unread, part: error})
+        return reader.with_parts(found, wanted, path(found.id), ("roles", "users"))
     except GoneError:
         return None
-    return found
+
+
+def of_either_kind(reader: Reader, number: ResourceId, wanted: Asked | None) -> Live | None:
+    """Read a public or a private resource; None if it is gone."""
+    return live(reader, number, wanted) if number.private else reader.live(number, wanted)
 
 
 def clients(reader: Reader, number: ResourceId) -> int:
     """Count the machine clients that reach a private resource."""
     return len(reader.rows(f"{path(number)}/clients", "clients", "listResourceUsers", dict))
-
-
-def _roles(reader: Reader, found: Live) -> Live:
-    roles = reader.rows(f"{path(found.id)}/roles", "roles", "listResourceRoles", parse.role)
-    return replace(found, roles=frozenset(role.id for role in roles if not role.admin))
-
-
-def _users(reader: Reader, found: Live) -> Live:
-    users = reader.rows(f"{path(found.id)}/users", "users", "listResourceUsers", parse.user)
-    return replace(found, users=frozenset(user.id for user in users))
 
 
 def _parsed(row: Raw) -> tuple[PublicResource, Live]:

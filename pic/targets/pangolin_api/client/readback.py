@@ -139,7 +139,7 @@ def _members(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
     if wanted.users is not None:
         users = live.users | wanted.users if live.hides_users else live.users
         for gap in _listed("user", users, wanted.users, opens=wanted.sso):
-            is_old = gap.opens and live.fields.get("defaultResourcePolicyId") is not None
+            is_old = gap.opens and live.has_inline_policy
             yield Mismatch(f"{gap.text} ({_OLD_GRANTS})", opens=True) if is_old else gap
 
 

@@ -52,6 +52,18 @@ def dialect(connection: Connection) -> Dialect:
     return openapi.read(answer.body, connection.url)
 
 
+def live_of(row: Raw, request: str) -> Live:
+    """Parse the resource that is the answer to a request.
+
+    Raises:
+        PangolinError: It has a form that pic does not know.
+    """
+    try:
+        return parse.live(row)
+    except MalformedError as error:
+        raise answers.broken(request, str(error)) from error
+
+
 def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
     """Return a resource with the login that the list shows, which is the one of the proxy."""
     row = next((row for row in rows if row.id == live.id), None)
@@ -177,7 +189,7 @@ class Reader:
             GoneError: Pangolin does not have it.
         """
         path = self.path(resource)
-        live = self._made(self.get(path, "getResource"), parse.live, f"GET {path}")
+        live = live_of(self.get(path, "getResource"), f"GET {path}")
         if live.policy is None:
             return live
         # Under a shared policy the answer has switches that the proxy ignores.
@@ -202,16 +214,22 @@ class Reader:
 
     def with_access(self, live: Live, wanted: Asked) -> Live:
         """Return a resource with the parts that are asked for; none under a shared policy."""
-        parts = {
-            "rules": (wanted.rules, self._with_rules),
-            "roles": (wanted.roles, self._with_roles),
-            "users": (wanted.users, self._with_users),
-            "emails": (wanted.emails, self._with_emails),
+        return self.with_parts(
+            live, wanted, self.path(live.id), ("rules", "roles", "users", "emails")
+        )
+
+    def with_parts(self, live: Live, wanted: Asked, path: str, names: Iterable[str]) -> Live:
+        """Do the same for a resource at any path, of a kind that has only the named parts."""
+        readers = {
+            "rules": self._with_rules,
+            "roles": self._with_roles,
+            "users": self._with_users,
+            "emails": self._with_emails,
         }
-        for name, (asked, read) in parts.items():
-            if asked is not None and live.policy is None:
+        for name in names:
+            if getattr(wanted, name) is not None and live.policy is None:
                 try:
-                    live = read(live, self.path(live.id))
+                    live = readers[name](live, path)
                 except RejectedError as error:
                     live = replace(live, unread={**live.unread, name: error})
         return live
@@ -313,35 +331,23 @@ class Reader:
         query: Callable[[int, int], dict[str, str]],
     ) -> tuple[Row, ...]:
         for _ in range(_ATTEMPTS):
-            rows, total = self._listing(path, name, action, make, query)
+            rows: list[Row] = []
+            page, total = 0, 1
+            while len(rows) < total:
+                data = answers.data(self._ask(path, query(page, len(rows))), f"GET {path}", action)
+                more, total = self._rows(data, name, path, make)
+                if not more:
+                    break
+                rows += more
+                page += 1
             # Rows are sorted by a name that need not be unique, so a row can be on two pages.
-            distinct = tuple(dict.fromkeys(map(repr, rows)))
-            if len(rows) == len(distinct) == total:
-                return rows
+            distinct = len(set(map(repr, rows)))
+            if len(rows) == distinct == total:
+                return tuple(rows)
         raise PangolinError(
-            f"GET {path} returned {len(distinct)} of {total} rows, because the list changed while"
+            f"GET {path} returned {distinct} of {total} rows, because the list changed while"
             " pic was reading it. Run pic again"
         )
-
-    def _listing(
-        self,
-        path: str,
-        name: str,
-        action: str,
-        make: Callable[[Raw], Row],
-        query: Callable[[int, int], dict[str, str]],
-    ) -> tuple[tuple[Row, ...], int]:
-        rows: list[Row] = []
-        page, total = 0, 1
-        while len(rows) < total:
-            answer = self._ask(path, query(page, len(rows)))
-            data = answers.data(answer, f"GET {path}", action)
-            more, total = self._rows(data, name, path, make)
-            if not more:
-                break
-            rows += more
-            page += 1
-        return tuple(rows), total
 
     def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
         """Read a path. A `ResourceReader` answers from memory here."""
@@ -365,12 +371,6 @@ class Reader:
     def rows(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
         """Return a list that comes in one answer."""
         return self._rows(self.get(path, action), name, path, make)[0]
-
-    def _made(self, row: Raw, make: Callable[[Raw], Row], request: str) -> Row:
-        try:
-            return make(row)
-        except MalformedError as error:
-            raise answers.broken(request, str(error)) from error
 
 
 @frozen

@@ -125,12 +125,9 @@ def run(
                 break
     finally:
         removals = [_tried("removal", it.clear) for it in subjects]
-    return [*results, *([*_distinct(removals)] or [Result("removal")])]
-
-
-def _distinct(results: Sequence[Result]) -> Iterator[Result]:
-    """Yield the results that failed, and of those with the same message only one."""
-    yield from {str(it.error): it for it in results if it.error}.values()
+    # Of the removals that failed with the same message, only one counts.
+    failures = {str(it.error): it for it in removals if it.error}
+    return [*results, *(failures.values() or [Result("removal")])]
 
 
 def _domain(client: Client) -> BaseDomain:
@@ -218,9 +215,6 @@ class _Subject(ABC):
     def _publish(self) -> ResourceId:
         return self._client.create(self._wanted)
 
-    def _read(self, wanted: Wanted) -> Live | None:
-        return self._reader.live(self._id, wanted)
-
     def _write(self, live: Live, wanted: Wanted) -> None:
         self._client.update(live, wanted)
 
@@ -233,17 +227,16 @@ class _Subject(ABC):
             raise
         self._check(self._wanted)
 
-    def _role(self) -> frozenset[object]:
-        return frozenset([it.id for it in self._reader.roles() if not it.admin][:1])
-
-    def _user(self) -> frozenset[object]:
-        return frozenset(it.id for it in self._reader.users()[:1])
-
-    def _members(self, name: str, part: str, some: Callable[[], frozenset[object]]) -> Result:
+    def _members(self, name: str, part: str) -> Result:
         def work() -> None:
-            if not (ids := some()):
+            ids: Sequence[object]
+            if part == "roles":
+                ids = [it.id for it in self._reader.roles() if not it.admin]
+            else:
+                ids = [it.id for it in self._reader.users()]
+            if not ids:
                 raise _UntriedError(f"the organisation has no {part} that can be named")
-            self._go_through({part: ids}, {part: frozenset()})
+            self._go_through({part: frozenset(ids[:1])}, {part: frozenset()})
 
         return _tried(name, work)
 
@@ -266,7 +259,7 @@ class _Subject(ABC):
                 self._check_list(wanted)
 
     def _live(self, wanted: Wanted) -> Live:
-        live = self._read(wanted)
+        live = private.of_either_kind(self._reader, self._id, wanted)
         if live is None:
             raise PangolinError(f"someone has deleted {wanted.host}. Run the test again")
         for error in live.unread.values():
@@ -309,8 +302,8 @@ class _Host(_Subject):
         yield self._feature("login", {"sso": True}, {"sso": False}, {"sso": True})
         yield self._feature("block", *_BLOCK_AND_LIFT)
         yield self._feature("disabled host", *_OFF_AND_ON)
-        yield self._members(ROLES, "roles", self._role)
-        yield self._members(USERS, "users", self._user)
+        yield self._members(ROLES, "roles")
+        yield self._members(USERS, "users")
         emails = frozenset({f"{_NAME}@example.com", "*@example.org"})
         yield self._feature(WHITELIST, {"emails": emails}, {"emails": frozenset()})
         yield self._feature(RULES, {"rules": _RULES}, {"rules": _RULES[2:]}, {"rules": ()})
@@ -403,8 +396,8 @@ class _Private(_Subject):
     def features(self) -> Iterator[Result]:
         yield _tried(PRIVATE, self._begin)
         if self._id:
-            yield self._members(PRIVATE_ROLES, "roles", self._role)
-            yield self._members(PRIVATE_USERS, "users", self._user)
+            yield self._members(PRIVATE_ROLES, "roles")
+            yield self._members(PRIVATE_USERS, "users")
 
     def _begin(self) -> None:
         self._create()
@@ -425,9 +418,6 @@ class _Private(_Subject):
             ) from error
         except NotOfferedError as error:
             raise _LackingError(str(error)) from error
-
-    def _read(self, wanted: Wanted) -> Live | None:
-        return private.live(self._reader, self._id, wanted)
 
     def _write(self, live: Live, wanted: Wanted) -> None:
         private_writing.update(self._reader, live, wanted)

@@ -4,7 +4,6 @@ import contextlib
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from threading import Lock
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
@@ -25,6 +24,7 @@ from pic.targets.pangolin_api.client.errors import (
     RejectedError,
     UnfinishedError,
 )
+from pic.targets.pangolin_api.client.memo import Memo
 from pic.targets.pangolin_api.client.model import (
     ENABLED,
     SSO,
@@ -50,10 +50,7 @@ class SharedClient:
     def __init__(self, connect: Callable[[], Client]) -> None:
         self.read_secret: ReadSecret = _no_secrets
         self._connect = connect
-        self._lock = Lock()
-        self._client: Client | None = None
-        self._removals: Removals | None = None
-        self._failure: PangolinError | None = None
+        self._memo = Memo((PangolinError,))
 
     @property
     def client(self) -> Client:
@@ -62,24 +59,13 @@ class SharedClient:
         Raises:
             PangolinError: The key is malformed, or the server is unreachable, no Pangolin or old.
         """
-        with self._lock:
-            if self._failure:
-                raise self._failure
-            if self._client is None:
-                try:
-                    self._client = self._connect()
-                except PangolinError as error:
-                    self._failure = error
-                    raise
-            return self._client
+        return self._memo.once("client", self._connect)
 
     @property
     def removals(self) -> Removals:
         """What removes resources for all calls together."""
         client = self.client
-        with self._lock:
-            self._removals = self._removals or Removals(client)
-            return self._removals
+        return self._memo.once("removals", lambda: Removals(client))
 
 
 def _no_secrets(lock: str, stamp: str) -> LockValue:
@@ -92,9 +78,7 @@ def _no_secrets(lock: str, stamp: str) -> LockValue:
 
 def read(client: Client, number: ResourceId, asked: Wanted | None = None) -> Live | None:
     """Read a public or a private resource; None if Pangolin does not have it."""
-    if number.private:
-        return private.live(client.reader, number, asked)
-    return client.reader.live(number, asked)
+    return private.of_either_kind(client.reader, number, asked)
 
 
 def as_listed(link: SharedClient, number: ResourceId) -> Raw | None:
@@ -184,7 +168,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     before: dict[str, int | None] = {}
 
     def send(live: Live) -> lag.Lag:
-        _refuse_another(number, live.host, text(live.fields.get("niceId")), state)
+        _refuse_another(number, live.host, live.nice_id, state)
         if wanted.private:
             private_writing.update(client.reader, live, wanted)
             return lag.NO_LAG
@@ -290,7 +274,7 @@ def _protect(
     """Fail the update of a resource that only the list shows, but send its block and its login."""
     if number.private:
         if found := read(client, number):
-            _refuse_another(number, found.host, text(found.fields.get("niceId")), state)
+            _refuse_another(number, found.host, found.nice_id, state)
             private_writing.close(client.reader, number, wanted)
         raise why
     row = client.catalogue.row(number)
@@ -310,7 +294,7 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
         host, port, nice_id, is_bare = row.host, row.port, row.nice_id, naming.is_unfinished(row)
     # It may have come after the list.
     elif live := read(client, number):
-        host, port, nice_id, is_bare = live.host, live.port, text(live.fields.get("niceId")), False
+        host, port, nice_id, is_bare = live.host, live.port, live.nice_id, False
     else:
         return
     _refuse_another(number, host, nice_id, state)

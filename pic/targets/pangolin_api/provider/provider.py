@@ -97,6 +97,7 @@ class PangolinProvider(sdk.Provider):
         state, given = plain(request.properties), plain(request.inputs)
         known = {**given, **state}
         asked = inputs.decode(known)
+        unchanged = sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
         try:
             live = await self._do(lambda link: operations.read(link.client, number, asked))
         except (RejectedError, NoRouteError) as error:
@@ -107,12 +108,12 @@ class PangolinProvider(sdk.Provider):
             if not state or not (number.private or is_of_one):
                 raise
             # A refresh that fails ends the run for all hosts, also those that Pangolin shows.
-            return sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
-        if live is None or not resource.is_same(live.host, text(live.fields.get("niceId")), state):
+            return unchanged
+        if live is None or not resource.is_same(live.host, live.nice_id, state):
             return sdk.ReadResponse("")
-        if resource.is_taken(text(live.fields.get("niceId")), state):
+        if resource.is_taken(live.nice_id, state):
             # With the other marker in the state, a destroy would delete the host of that stack.
-            return sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
+            return unchanged
         if state and readback.unknown(live, asked):
             # What is unread must not enter the state as absent. The update says what is wrong.
             left = resource.unfinished(given or state, state)
