@@ -7,7 +7,6 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, cast
 
 from pic.core import process_group
 from pic.report.findings import USAGE, Finding, failed, passed
@@ -50,7 +49,9 @@ def _start_problem(file: Path, context: DoctorContext) -> str:
             start_new_session=True,
         )
         with process:
-            output = _first_output(cast(IO[bytes], process.stdout), context.seconds)
+            # The output is empty if the process ends, or if the time is over.
+            readable, _, _ = select.select([process.stdout], [], [], context.seconds)
+            output = os.read(readable[0].fileno(), 64) if readable else b""
             # It has no work to finish, because no request was sent to it.
             process_group.kill(process)
         errors.seek(0)
@@ -59,9 +60,3 @@ def _start_problem(file: Path, context: DoctorContext) -> str:
     if output.strip().isdigit():
         return ""
     return error_lines[-1] if error_lines else "it does not print its port"
-
-
-def _first_output(stream: IO[bytes], seconds: float) -> bytes:
-    """Return the first output of a process; empty if it ends or the time is over."""
-    readable, _, _ = select.select([stream], [], [], seconds)
-    return os.read(stream.fileno(), 64) if readable else b""

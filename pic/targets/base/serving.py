@@ -36,46 +36,38 @@ _OPTIONS = (
 )
 
 
+def _with_plain_error(method: Callable[..., Awaitable[Any]]) -> Any:
+    """Return a method of the SDK that answers an expected error with its message."""
+
+    async def call(servicer: Any, request: Any, context: Any) -> Any:
+        # Each component has its own providers, and the URN names the types of a resource's parents.
+        # Nothing names the language of the program, so arguments are spelled as in the schema.
+        if f"{components.TYPE}$" in getattr(request, "urn", ""):
+            wording.choose(component_wording.Package())
+        try:
+            return await method(servicer, request, context)
+        except Exception as error:
+            # The SDK raises its own error while it handles ours, so ours is the context.
+            cause = error.__context__
+            if not isinstance(cause, PicError):
+                raise
+            trailing: tuple[tuple[str, bytes], ...] = ()
+            if isinstance(cause, PartialError):
+                trailing, cause = partial.metadata(cause), cause.reason
+            await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
+
+    return call
+
+
 class Servicer(ProviderServicer):
     """Returns an expected error as its message; the SDK would append a traceback."""
 
-    async def Configure(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        return await _with_plain_error(super().Configure, request, context)
-
-    async def Check(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        return await _with_plain_error(super().Check, request, context)
-
-    async def Create(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        return await _with_plain_error(super().Create, request, context)
-
-    async def Read(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        return await _with_plain_error(super().Read, request, context)
-
-    async def Update(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        return await _with_plain_error(super().Update, request, context)
-
-    async def Delete(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        return await _with_plain_error(super().Delete, request, context)
-
-
-async def _with_plain_error(
-    method: Callable[[Any, Any], Awaitable[Any]], request: Any, context: Any
-) -> Any:
-    # Each component has its own providers, and the URN names the types of a resource's parents.
-    # Nothing names the language of the program, so arguments are spelled as in the schema.
-    if f"{components.TYPE}$" in getattr(request, "urn", ""):
-        wording.choose(component_wording.Package())
-    try:
-        return await method(request, context)
-    except Exception as error:
-        # The SDK raises its own error while it handles ours, so ours is the context.
-        cause = error.__context__
-        if not isinstance(cause, PicError):
-            raise
-        trailing: tuple[tuple[str, bytes], ...] = ()
-        if isinstance(cause, PartialError):
-            trailing, cause = partial.metadata(cause), cause.reason
-        await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
+    Configure = _with_plain_error(ProviderServicer.Configure)
+    Check = _with_plain_error(ProviderServicer.Check)
+    Create = _with_plain_error(ProviderServicer.Create)
+    Read = _with_plain_error(ProviderServicer.Read)
+    Update = _with_plain_error(ProviderServicer.Update)
+    Delete = _with_plain_error(ProviderServicer.Delete)
 
 
 async def serve(

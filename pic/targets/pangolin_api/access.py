@@ -3,14 +3,13 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypedDict, TypeVar
+from typing import Any, TypeVar
 
 from pic.model.access import LOCKS, Access, AccessRule, header_lines
-from pic.model.pass_through import OptionValues
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
 from pic.targets.pangolin_api.client import model
-from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS
+from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS, Parts
 
 Id = TypeVar("Id", int, str)
 
@@ -27,11 +26,13 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
     unread: dict[str, Any] = dict.fromkeys(_unread(live))
     asked = replace(asked, **unread)
     answered = header_lines(fields.get(RESPONSE_HEADERS))
+    # Pangolin keeps the addresses while the whitelist is off.
+    emails = live.emails if live.flag(model.WHITELIST) else ()
     return Access(
         None if asked.roles is None else _sorted(naming.role_name(known, it) for it in live.roles),
         None if asked.users is None else _sorted(naming.user_name(known, it) for it in live.users),
-        None if asked.emails is None else _emails(live),
-        None if asked.rules is None else rules(live),
+        None if asked.emails is None else _sorted(emails),
+        None if asked.rules is None else tuple(rule.planned for rule in live.rules_in_force),
         asked.pass_through.found_in(fields),
         headers=None if asked.headers is None else header_lines(fields.get("headers")),
         response_headers=None if asked.response_headers is None else answered,
@@ -52,25 +53,14 @@ def _sorted(names: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted(names))
 
 
-def _emails(live: model.Live) -> tuple[str, ...]:
-    # Pangolin keeps the addresses while the whitelist is off.
-    return tuple(sorted(live.emails)) if live.flag(model.WHITELIST) else ()
-
-
-def rules(live: model.Live) -> tuple[AccessRule, ...]:
-    """Return the rules of a resource that are in force, in the order in which they count."""
-    return tuple(rule.planned for rule in live.rules_in_force)
-
-
 def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
     """Return what a deployment has declared, of which the state keeps the ids of members."""
     roles, users, emails = wanted.roles, wanted.users, wanted.emails
-    rows = None if wanted.rules is None else (it.planned for it in sorted(wanted.rules))
     return Access(
         None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
         None if users is None else _sorted(naming.user_name(known, it) for it in users),
         None if emails is None else _sorted(emails),
-        None if rows is None else tuple(rows),
+        None if wanted.rules is None else tuple(it.planned for it in sorted(wanted.rules)),
         wanted.pass_through,
         any(target.health and target.health.enabled for target in wanted.targets) or None,
         wanted.headers,
@@ -82,16 +72,9 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
     )
 
 
-class Fields(TypedDict):
+class Fields(Parts):
     """The fields of a wanted resource that say who passes, and how requests go on."""
 
-    roles: frozenset[int] | None
-    users: frozenset[str] | None
-    emails: frozenset[str] | None
-    rules: tuple[model.PangolinRule, ...] | None
-    pass_through: OptionValues
-    headers: tuple[str, ...] | None
-    response_headers: tuple[str, ...] | None
     locks: Mapping[str, str]
     private: bool
 
@@ -129,11 +112,8 @@ def _ids(
     """Return the ids. A held host may remember one who is deleted, and so lets no one pass."""
     if not names:
         return None if names is None else frozenset()
-    ids: set[Id] = {it for it, name in live.items() if is_unlisted or name in names}
-    for name in names:
-        if (found := find(name)) is not None:
-            ids.add(found)
-    return frozenset(ids)
+    staying = frozenset(it for it, name in live.items() if is_unlisted or name in names)
+    return staying.union(it for it in map(find, names) if it is not None)
 
 
 def numbered(rules: Sequence[AccessRule]) -> Iterator[model.PangolinRule]:

@@ -120,8 +120,7 @@ def _declaration(
         # Its paths are unknown, so declaring it could open more than is open now.
         raise PangolinError(
             f"host {resource.host} has to stay unchanged, but pic could not read all of its"
-            " settings. Run pic again",
-            kind=FailureClass.TEMPORARY,
+            " settings. Run pic again"
         )
     wanted = _wanted(resource, rows, live)
     if live and renamed(live) and (resource.leaves or resource.keeps_rename):

@@ -42,11 +42,12 @@ _CHECKING = "newt"  # the only kind of a site that checks the health of targets
 _NO_LOCKS: frozenset[str] = frozenset()
 
 
-def flag(value: object) -> bool | None:
+def flag(row: Raw, name: str) -> bool | None:
     """Return a switch; None for anything else, which must never count as off.
 
     On SQLite, the switches that Pangolin computes in a query arrive as 0 and 1.
     """
+    value = row.get(name)
     return bool(value) if isinstance(value, int) and value in (0, 1) else None
 
 
@@ -73,7 +74,7 @@ def site(row: Raw) -> Site:
         number(row, "siteId"),
         text(row.get("niceId")),
         text(row.get("name")),
-        online=flag(row.get("online")) is True or kind == _LOCAL,
+        online=flag(row, "online") is True or kind == _LOCAL,
         checks=kind == _CHECKING,
         wireguard=kind == "wireguard",
     )
@@ -84,14 +85,14 @@ def domain(row: Raw) -> BaseDomain:
     return BaseDomain(
         identifier(row, "domainId"),
         text(row.get("baseDomain")).lower(),
-        verified=flag(row.get("verified")) is True,
+        verified=flag(row, "verified") is True,
         exact=text(row.get("type")) == _EXACT,
     )
 
 
 def role(row: Raw) -> Role:
     """Parse a row of the list of roles, of the organisation or of a resource."""
-    return Role(number(row, "roleId"), text(row.get("name")), flag(row.get("isAdmin")) is True)
+    return Role(number(row, "roleId"), text(row.get("name")), flag(row, "isAdmin") is True)
 
 
 def user(row: Raw) -> User:
@@ -109,9 +110,9 @@ def listed(row: Raw) -> PublicResource:
         nice_id=text(row.get("niceId")),
         name=text(row.get("name")),
         host=port or text(row.get("fullDomain")).lower(),
-        enabled=flag(row.get("enabled")) is not False,
-        sso=False if port else flag(row.get("sso")),
-        whitelist=False if port else flag(row.get("whitelist")),
+        enabled=flag(row, "enabled") is not False,
+        sso=False if port else flag(row, "sso"),
+        whitelist=False if port else flag(row, "whitelist"),
         locks=frozenset(ids) if ids and not port else _NO_LOCKS,
         lock_ids={} if port else ids,
         targets=tuple(
@@ -122,16 +123,16 @@ def listed(row: Raw) -> PublicResource:
         sites=tuple(
             _listed_site(mapping(site, "sites[]")) for site in sequence(row.get("sites"), "sites")
         ),
-        ssl=flag(row.get("ssl")) is not False,
+        ssl=flag(row, "ssl") is not False,
         http=not port and text(row.get("mode")) in ("", "http"),
-        certificate=not port and flag(row.get("mtls")) is True,
+        certificate=not port and flag(row, "mtls") is True,
     )
 
 
 def _port(row: Raw) -> str:
     """Return the name of the port of a raw resource; empty for any other."""
     # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
-    kind = row.get("mode") or (flag(row.get("http")) is False and row.get("protocol"))
+    kind = row.get("mode") or (flag(row, "http") is False and row.get("protocol"))
     if kind not in (TCP, UDP):
         return ""
     return Port(str(kind), integer(row.get("proxyPort")) or 0).name
@@ -140,7 +141,7 @@ def _port(row: Raw) -> str:
 def _listed_site(row: Raw) -> ListedSite:
     # The list of resources has had both names.
     nice_id = text(row.get("niceId")) or text(row.get("siteNiceId"))
-    return ListedSite(number(row, "siteId"), nice_id, flag(row.get("online")))
+    return ListedSite(number(row, "siteId"), nice_id, flag(row, "online"))
 
 
 def _listed_target(row: Raw) -> PublicTarget:
@@ -149,14 +150,14 @@ def _listed_target(row: Raw) -> PublicTarget:
         site=integer(row.get("siteId")) or 0,
         ip=text(row.get("ip")),
         port=integer(row.get("port")) or 0,
-        enabled=flag(row.get("enabled")) is not False,
+        enabled=flag(row, "enabled") is not False,
         health=text(row.get("healthStatus")) or "unknown",
     )
 
 
 def live(row: Raw) -> Live:
     """Parse a resource, without its targets and rules."""
-    switches = {name: flag(row.get(name)) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
+    switches = {name: flag(row, name) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
     headers = _headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
     port = _port(row)
     fields = {**row, **switches, HEADERS: headers, **(_OF_PORT if port else {})}
@@ -170,8 +171,8 @@ def live(row: Raw) -> Live:
 def target(row: Raw) -> LiveTarget:
     """Parse a target."""
     switches = {
-        "enabled": flag(row.get("enabled")) is not False,
-        "hcEnabled": flag(row.get("hcEnabled")) is True,
+        "enabled": flag(row, "enabled") is not False,
+        "hcEnabled": flag(row, "hcEnabled") is True,
     }
     fields = {**row, **switches, "hcHeaders": _headers(row.get("hcHeaders"))}
     return LiveTarget(number(row, "targetId"), fields)
@@ -193,7 +194,7 @@ def rule(row: Raw) -> tuple[int, PangolinRule]:
         text(row.get("action")),
         text(row.get("match")),
         text(row.get("value")),
-        flag(row.get("enabled")) is not False,
+        flag(row, "enabled") is not False,
     )
 
 

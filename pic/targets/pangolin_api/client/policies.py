@@ -229,7 +229,7 @@ def _shared(reader: Reader, live: Live) -> Live:
 def _joined(reader: Reader, live: Live, policies: Raw) -> Live:
     shared, inline = (mapping(policies.get(it), it) for it in ("sharedPolicy", "defaultPolicy"))
     rules = _rows(shared, "rules", parse.rule)
-    is_ruled = parse.flag(shared.get(RULED))
+    is_ruled = parse.flag(shared, RULED)
     own = _with_lists(reader, replace(live, fields={**live.fields, RULED: is_ruled}), LISTS)
     last = max((rule.priority for _, rule in own.rules), default=0)
     # An address on the whitelist of the resource's own policy passes too.

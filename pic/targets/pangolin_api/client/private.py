@@ -61,7 +61,7 @@ def clients(reader: Reader, number: ResourceId) -> int:
 
 
 def _parsed(row: Raw) -> tuple[PublicResource, Live]:
-    name, is_on = text(row.get("name")), parse.flag(row.get(ENABLED)) is not False
+    name, is_on = text(row.get("name")), parse.flag(row, ENABLED) is not False
     is_http, sites = row.get("mode") == MODE, _sites(row)
     ip = text(row.get("destination"))
     # In another mode it must equal no backend that is asked for.
@@ -74,7 +74,7 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
         enabled=is_on or name.endswith(BLOCKED),
         targets=tuple(PublicTarget(ip, port, site.id) for site in sites),
         domain_id=text(row.get("domainId")),
-        ssl=parse.flag(row.get("ssl")) is True,
+        ssl=parse.flag(row, "ssl") is True,
         http=is_http,
         sites=sites,
         blocked=not is_on and name.endswith((BLOCKED, BLOCKED_AND_DISABLED)),
@@ -104,7 +104,9 @@ def _as_live(listed: PublicResource, names: Raw) -> Live:
 def _sites(row: Raw) -> tuple[ListedSite, ...]:
     ids = [integer(it) or 0 for it in sequence(row.get("siteIds"), "siteIds")]
     names, onlines = (
-        dict(zip(ids, sequence(row.get(key), key), strict=False))
+        dict(zip(map(str, ids), sequence(row.get(key), key), strict=False))
         for key in ("siteNiceIds", "siteOnlines")
     )
-    return tuple(ListedSite(it, text(names.get(it)), parse.flag(onlines.get(it))) for it in ids)
+    return tuple(
+        ListedSite(it, text(names.get(str(it))), parse.flag(onlines, str(it))) for it in ids
+    )

@@ -164,8 +164,7 @@ def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
     live = private.live(reader, number, wanted)
     if live is None:
         raise GoneError(
-            f"the private resource of {wanted.host} was deleted during this run. Run pic again",
-            kind=FailureClass.TEMPORARY,
+            f"the private resource of {wanted.host} was deleted during this run. Run pic again"
         )
     return live
 

@@ -160,8 +160,12 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     if not live.targets:
         tighten, loosen = _merged([*tighten, *loosen]), []
     closes = bool(tighten)
-    tighten, loosen = _with_neutral(tighten, loosen, neutral)
-    for body in [*_updates(tighten), *_updates(loosen)]:
+    # Fields that neither tighten nor loosen go into an update that is sent anyway.
+    if _updates(loosen) and not _updates(tighten):
+        loosen = _joined(loosen, neutral)
+    else:
+        tighten = _joined(tighten, neutral)
+    for body in _updates([*tighten, *loosen]):
         _check(body, dialect.update, "a resource")
     for body in [*change.creates, *(body for _, body in change.updates)]:
         _check(body, dialect.target, "a target")
@@ -230,25 +234,12 @@ def _merged(steps: list[WriteStep]) -> list[WriteStep]:
     return [*going, *_update(fields), *others]
 
 
-def _with_neutral(
-    tighten: list[WriteStep], loosen: list[WriteStep], neutral: Raw
-) -> tuple[list[WriteStep], list[WriteStep]]:
-    """Put fields that neither tighten nor loosen into an update that is sent anyway."""
-    if not neutral:
-        return tighten, loosen
-    is_in_loosen = not _updates(tighten) and bool(_updates(loosen))
-    if is_in_loosen:
-        return tighten, _joined(loosen, neutral)
-    return _joined(tighten, neutral), loosen
-
-
 def _joined(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
     """Add fields to the first update, or begin with one."""
-    bodies = _updates(steps)
-    if not bodies:
-        return [*_update(fields), *steps]
-    at = next(at for at, step in enumerate(steps) if step.action == "updateResource")
-    return [*steps[:at], *_update({**fields, **bodies[0]}), *steps[at + 1 :]]
+    for at, step in enumerate(steps):
+        if step.action == "updateResource":
+            return [*steps[:at], *_update({**fields, **(step.body or {})}), *steps[at + 1 :]]
+    return [*_update(fields), *steps]
 
 
 def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
@@ -313,6 +304,10 @@ def _kinds(*, sso: bool, whitelist: bool) -> set[str]:
     return ({SSO} if sso else set()) | ({WHITELIST} if whitelist else set())
 
 
+def _switched(start: set[str], end: set[str]) -> dict[str, object]:
+    return {name: name in end for name in (SSO, WHITELIST) if (name in start) != (name in end)}
+
+
 class _Access:
     """Decides which part of a change of access comes before the targets change, and which after.
 
@@ -353,13 +348,13 @@ class _Access:
             going = change.going if moves else change.going - change.coming
             self._early = replace(self._early, going=going)
         logins = LoginPhases(before=self._had_login, between=self._had_login or has_login)
-        self._rules = None
-        if wanted.rules is not None:
-            self._rules = RuleChange(live.rules, wanted.rules, logins, is_ruled=self._is_ruled)
+        # Rules that pic does not set neither come nor go.
+        live_rules = () if wanted.rules is None else live.rules
+        self._rules = RuleChange(live_rules, wanted.rules or (), logins, is_ruled=self._is_ruled)
 
     def tighten(self) -> list[WriteStep]:
         """Return what lets fewer visitors pass."""
-        fields = self._switched(self._before, self._between)
+        fields = _switched(self._before, self._between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
             fields |= _changed(self._live, {"blockAccess": True})
         if not self._wanted.enabled and self._live.flag(ENABLED) is not False:
@@ -370,17 +365,19 @@ class _Access:
             *_lock_steps(self._early.coming, self._early.going),
             *self._rules_closing(),
             *_update(fields),
-            *self._emails(self._live.emails, self._emails_between()),
+            *_emails(self._live.emails, self._emails_between()),
             *self._members(before=True),
         ]
 
     def loosen(self) -> list[WriteStep]:
         """Return what lets more visitors pass."""
+        between = self._emails_between()
+        after = self._emails_wanted() if WHITELIST in self._after else between
         first: dict[str, object] = {}
         if WHITELIST in self._after - self._between:
             first = {WHITELIST: True}
             first |= {"blockAccess": True} if self._has_old_emails() else {}
-        fields = self._switched(self._between | first.keys(), self._after)
+        fields = _switched(self._between | first.keys(), self._after)
         was_blocked = self._live.flag(BLOCK) is not False or self._has_old_emails()
         if was_blocked and not self._wanted.block:
             fields["blockAccess"] = False
@@ -394,19 +391,16 @@ class _Access:
         return [
             *self._members(before=False),
             *_update(first),
-            *self._emails(self._emails_between(), self._emails_after()),
+            *_emails(between, after),
             *self._late_locks(),
-            *self._rules_opening(),
+            *map(_rule_step, self._rules.opening),
             *_update(fields),
-            *self._rules_last(),
+            *map(_gone, self._rules.last),
         ]
 
     def _late_locks(self) -> list[WriteStep]:
         all_, early = self._locks, self._early
         return _lock_steps(all_.coming - early.coming, all_.going - early.going - all_.coming)
-
-    def _switched(self, start: set[str], end: set[str]) -> dict[str, object]:
-        return {name: name in end for name in (SSO, WHITELIST) if (name in start) != (name in end)}
 
     # Emails. Pangolin accepts them only while the whitelist is on, and keeps them while it is off.
 
@@ -427,19 +421,11 @@ class _Access:
             return live & self._emails_wanted()
         return live if self._had_login else self._emails_wanted()
 
-    def _emails_after(self) -> frozenset[str]:
-        return self._emails_wanted() if WHITELIST in self._after else self._emails_between()
-
     def _emails_wanted(self) -> frozenset[str]:
         """Return whom the whitelist lets pass in the end."""
         if WHITELIST not in self._after:
             return frozenset()
         return self._live.emails if self._wanted.emails is None else self._wanted.emails
-
-    def _emails(self, start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
-        if start == end:
-            return []
-        return [WriteStep("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
 
     # Roles and users
 
@@ -469,14 +455,8 @@ class _Access:
         return any(rule.action != "ACCEPT" for rule in self._wanted.rules or ())
 
     def _rules_closing(self) -> list[WriteStep]:
-        parts = self._rules.closing if self._rules else ()
+        parts = self._rules.closing
         return [step for it in parts for step in (*map(_rule_step, it.new), *map(_gone, it.old))]
-
-    def _rules_opening(self) -> list[WriteStep]:
-        return [*map(_rule_step, self._rules.opening)] if self._rules else []
-
-    def _rules_last(self) -> list[WriteStep]:
-        return [*map(_gone, self._rules.last)] if self._rules else []
 
 
 def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
@@ -487,6 +467,12 @@ def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
         *(step(name, None) for name in sorted(coming)),
         *(step(name, locks.body(name, None)) for name in sorted(going)),
     ]
+
+
+def _emails(start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
+    if start == end:
+        return []
+    return [WriteStep("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
 
 
 def _gone(rule: int) -> WriteStep:

@@ -9,7 +9,7 @@ change, each waits until the one before it has arrived. Hosts wait at the same t
 """
 
 import contextlib
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from pic.core import wording
@@ -35,7 +35,7 @@ from pic.targets.pangolin_api.client.errors import (
     RejectedError,
     is_passing,
 )
-from pic.targets.pangolin_api.client.lag import NO_LAG, Lag
+from pic.targets.pangolin_api.client.lag import Lag
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -83,7 +83,7 @@ class ResourceUpdate:
         live: Live,
         wanted: Wanted,
         *,
-        is_new: bool = False,
+        is_new: bool,
     ) -> None:
         self._reader, self._sleep = reader, sleep
         self._live, self._wanted, self._is_new = live, wanted, is_new
@@ -95,7 +95,7 @@ class ResourceUpdate:
         self._is_blocked = self._is_lock_refused = False
         self._first, self._locks_sent = live, 0
 
-    def run(self, earlier: Lag = NO_LAG) -> Lag:
+    def run(self, earlier: Lag) -> Lag:
         """Send what differs, and return how far the proxy lags behind then.
 
         Args:
@@ -152,7 +152,9 @@ class ResourceUpdate:
                 self._sleep(backoff(self._reader.connection.timeouts, error, attempt))
             live = self._reader.live(self._live.id, self._wanted)
             if live is None:
-                raise self._gone()
+                raise GoneError(
+                    f"resource {self._live.id} of {self._wanted.host} was deleted during this run"
+                )
             self._live = live
 
     def _plan(self) -> Steps:
@@ -162,13 +164,14 @@ class ResourceUpdate:
         if problem := unknown or readback.beyond_policy(live, wanted):
             raise PangolinError(problem, kind=FailureClass.INVALID)
         change = steps.plan(live, self._own(), self._reader.dialect)
-        self._read_credentials(step.lock for step in change.all if step.lock and step.body is None)
+        self._read_credentials(change)
         return change
 
-    def _read_credentials(self, names: Iterable[str]) -> None:
+    def _read_credentials(self, change: Steps) -> None:
         """Get the values of locks before anything is sent: without one, all stays as it is."""
         read = self._wanted.credentials
-        for name in sorted(set(names) - self._credentials.keys()):
+        names = {step.lock for step in change.all if step.lock and step.body is None}
+        for name in sorted(names - self._credentials.keys()):
             if read is None:
                 raise PangolinError(f"pic has no value for the {name}", kind=FailureClass.INVALID)
             self._credentials[name] = read(name, self._wanted.locks[name])
@@ -178,8 +181,9 @@ class ResourceUpdate:
         if self._live.policy is None:
             return self._wanted
         sso = bool(self._live.flag(SSO))
-        own = replace(self._wanted, sso=sso, locks={})
-        return replace(own, rules=None, roles=None, users=None, emails=None)
+        return replace(
+            self._wanted, sso=sso, locks={}, rules=None, roles=None, users=None, emails=None
+        )
 
     def _send(self, change: Steps) -> None:
         is_public, moves = bool(self._live.targets), bool(change.new or change.old)
@@ -198,7 +202,10 @@ class ResourceUpdate:
         if moves:
             self._access_pause = self._pause(self._access_pause)
             self._route_pause = lag.ROUTES if is_public else 0.0
-            self._move(change)
+            self._steps(change.new)
+            if change.wait_for_health:
+                self._wait_for_health({step.path for step in change.old})
+            self._steps(change.old)
         self._open(change.loosen, wanted)
         self._open(change.reopen, self._own())
         try:
@@ -223,12 +230,6 @@ class ResourceUpdate:
         if seconds:
             self._sleep(seconds)
         return 0.0
-
-    def _move(self, change: Steps) -> None:
-        self._steps(change.new)
-        if change.wait_for_health:
-            self._wait_for_health({step.path for step in change.old})
-        self._steps(change.old)
 
     def _steps(self, part: Sequence[WriteStep]) -> None:
         for step in part:
@@ -394,12 +395,6 @@ class ResourceUpdate:
                 )
             self._sleep(_POLL)
             waited += _POLL
-
-    def _gone(self) -> GoneError:
-        return GoneError(
-            f"resource {self._live.id} of {self._wanted.host} was deleted during this run",
-            kind=FailureClass.TEMPORARY,
-        )
 
 
 def _cached(tighten: Sequence[WriteStep]) -> float:

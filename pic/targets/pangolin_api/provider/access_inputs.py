@@ -4,7 +4,7 @@ A property that is absent leaves what Pangolin has. One that the last deployment
 absent now, ends it.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
@@ -62,14 +62,16 @@ class Parts(TypedDict):
 
 def encode(wanted: Wanted) -> dict[str, Any]:
     """Return the properties; one that is None is absent."""
-    answered = wanted.response_headers
+    lists = {
+        ROLES: wanted.roles,
+        USERS: wanted.users,
+        EMAILS: wanted.emails,
+        HEADERS: wanted.headers,
+        RESPONSE_HEADERS: wanted.response_headers,
+    }
     return {
         RULES: None if wanted.rules is None else [*map(_rule, sorted(wanted.rules))],
-        ROLES: None if wanted.roles is None else sorted(wanted.roles),
-        USERS: None if wanted.users is None else sorted(wanted.users),
-        EMAILS: None if wanted.emails is None else sorted(wanted.emails),
-        HEADERS: None if wanted.headers is None else sorted(wanted.headers),
-        RESPONSE_HEADERS: None if answered is None else sorted(answered),
+        **{name: None if it is None else sorted(it) for name, it in lists.items()},
         **wanted.pass_through.by_field(),
     }
 
@@ -84,9 +86,7 @@ def decode(properties: Raw) -> Parts:
     Raises:
         MalformedError: A property has the wrong type.
     """
-    rules, roles = _list(properties, RULES), _list(properties, ROLES)
-    users, emails = _list(properties, USERS), _list(properties, EMAILS)
-    lines, answered = _list(properties, HEADERS), _list(properties, RESPONSE_HEADERS)
+    rules, roles, users, emails, lines, answered = (_list(properties, it) for it in LISTS)
     given = (option for option in OPTIONS if properties.get(option.field) is not None)
     return {
         "rules": None if rules is None else tuple(_decoded(*it) for it in enumerate(rules, 1)),
@@ -99,9 +99,9 @@ def decode(properties: Raw) -> Parts:
     }
 
 
-def _list(properties: Raw, name: str) -> tuple[object, ...] | None:
+def _list(properties: Raw, name: str) -> Sequence[object] | None:
     value = properties.get(name)
-    return None if value is None else tuple(sequence(value, name))
+    return None if value is None else sequence(value, name)
 
 
 def _decoded(at: int, value: object) -> PangolinRule:
@@ -151,9 +151,9 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
         before: What the engine stores of the last deployment.
         properties: What is asked for now.
     """
-    set_before = normal(before)
-    gone = [name for name in set_before if properties.get(name) is None]
-    ended: dict[str, object] = {name: type(set_before[name])() for name in gone}
+    ended = {
+        name: type(it)() for name, it in normal(before).items() if properties.get(name) is None
+    }
     return {**properties, **ended}
 
 

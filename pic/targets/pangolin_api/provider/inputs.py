@@ -16,18 +16,20 @@ def encode(wanted: Wanted) -> dict[str, object]:
     Raises:
         ValueError: The properties cannot say something that is asked for, such as a rule.
     """
-    properties = _present(
-        host=wanted.host,
-        niceId=wanted.nice_id,
-        domainId=wanted.domain_id or None,
-        subdomain=wanted.subdomain,
-        sso=wanted.sso,
-        blockAccess=wanted.block,
-        enabled=wanted.enabled,
-        targets=[backend_inputs.encode(backend) for backend in wanted.targets],
+    fields = {
+        "host": wanted.host,
+        "niceId": wanted.nice_id,
+        "domainId": wanted.domain_id or None,
+        "subdomain": wanted.subdomain,
+        "sso": wanted.sso,
+        "blockAccess": wanted.block,
+        "enabled": wanted.enabled,
+        "targets": [backend_inputs.encode(backend) for backend in wanted.targets],
         **access_inputs.encode(wanted),
-        **{locks.STAMPS: dict(wanted.locks) or None, PRIVATE: wanted.private or None},
-    )
+        locks.STAMPS: dict(wanted.locks) or None,
+        PRIVATE: wanted.private or None,
+    }
+    properties = {name: value for name, value in fields.items() if value is not None}
     # What is lost on the way could be a restriction.
     if decode(properties) != wanted:
         raise ValueError(f"pic cannot pass all settings of {wanted.host} to the Pulumi engine")
@@ -55,7 +57,3 @@ def decode(properties: Raw) -> Wanted:
         private=properties.get(PRIVATE) not in (None, False),
         **access_inputs.decode(properties),
     )
-
-
-def _present(**fields: object) -> dict[str, object]:
-    return {name: value for name, value in fields.items() if value is not None}

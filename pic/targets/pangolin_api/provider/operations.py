@@ -242,8 +242,7 @@ def _from_live(
         return _protect(client, number, state, wanted, error)
     if live is None:
         raise GoneError(
-            f"resource {number} of {wanted.host} was deleted in Pangolin. Run pic again",
-            kind=FailureClass.TEMPORARY,
+            f"resource {number} of {wanted.host} was deleted in Pangolin. Run pic again"
         )
     return send(live)
 
