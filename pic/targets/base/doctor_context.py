@@ -13,9 +13,10 @@ from pathlib import Path
 from pic.backend.command import CommandResult
 from pic.cluster.listing import Transport
 from pic.core import process_group
-from pic.core.errors import EngineError
+from pic.core.errors import EngineError, FailureClass, TargetError
 from pic.core.frozen import frozen
 from pic.core.resolver import Resolver
+from pic.report.findings import UNREACHABLE, USAGE, Finding, failed
 
 
 @frozen
@@ -82,3 +83,9 @@ class DoctorContext:
             command = " ".join(("pulumi", *arguments[:2]))
             raise EngineError(f"`{command}` did not answer within {self.seconds:g} s") from error
         return CommandResult(process.returncode, stdout, stderr)
+
+
+def failed_by(name: str, error: TargetError) -> Finding:
+    """Return the finding for an error of a target or of its client, which names the remedy."""
+    is_usage = error.kind in (FailureClass.AUTH, FailureClass.INVALID)
+    return failed(name, str(error), exit_code=USAGE if is_usage else UNREACHABLE)

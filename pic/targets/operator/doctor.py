@@ -24,9 +24,11 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
     schema = listing.read_schema(transport, settings)
     by_crd = operators.of_crd(single_target=schema.single_target)
     deployments = operator.deployments(transport)
-    if deployments is None:
-        where = "recognised by its CRD, because pic may not list Deployments"
-        yield _finding(by_crd, where)
+    if not deployments:
+        why = "no Deployment has the usual label"
+        if deployments is None:
+            why = "pic may not list Deployments"
+        yield _finding(by_crd, f"recognised by its CRD, because {why}")
     for deployment in deployments or ():
         known = operators.of_image(_image(deployment)) or by_crd
         where = f"Deployment {_name(deployment)}, image {_image(deployment)}"
@@ -34,9 +36,6 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
             yield failed(NAME, f"{where} {problem[0]}", problem[1])
         else:
             yield _finding(known, where)
-    if deployments == []:
-        where = "recognised by its CRD, because no Deployment has the usual label"
-        yield _finding(by_crd, where)
 
 
 def _problem(deployment: Raw) -> tuple[str, str] | None:

@@ -8,7 +8,7 @@ with the controller. So the kind of a field decides which of the two wrote it.
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Sequence
 
 from pic.core.json_values import Raw, mapping, sequence
 from pic.model.names import SEED_LABELS
@@ -36,8 +36,11 @@ def take_over(entries: Sequence[Entry]) -> list[Entry] | None:
     # A manager has at most one entry for Apply, so all fields go into one.
     fields: Fields = {}
     for entry in (*applied, *old):
-        fields = _union(fields, _split(_fields(entry))[0])
-    return [*others, *_remainders(old), _applied_entry(fields, old[-1])]
+        fields = _union(fields, _split(entry)[0])
+    # The operator keeps the fields that pic does not take over.
+    rests = [{**entry, "fieldsV1": rest} for entry in old if (rest := _split(entry)[1])]
+    own = {**old[-1], "manager": FIELD_MANAGER, "operation": "Apply", "fieldsV1": fields}
+    return [*others, *rests, own]
 
 
 def takeover_patch(raw: Raw) -> dict[str, object] | None:
@@ -91,23 +94,13 @@ def _is_applied_by_pic(entry: Entry) -> bool:
     )
 
 
-def _remainders(entries: Iterable[Entry]) -> Iterator[Entry]:
-    """Yield the entries without the fields that pic takes over; the operator keeps the rest."""
-    for entry in entries:
-        if remainder := _split(_fields(entry))[1]:
-            yield {**entry, "fieldsV1": remainder}
-
-
-def _applied_entry(fields: Fields, template: Entry) -> Entry:
-    return {**template, "manager": FIELD_MANAGER, "operation": "Apply", "fieldsV1": fields}
-
-
 def _fields(entry: Entry) -> Fields:
     return mapping(entry.get("fieldsV1"), "fieldsV1")
 
 
-def _split(fields: Fields) -> tuple[Fields, Fields]:
+def _split(entry: Entry) -> tuple[Fields, Fields]:
     """Return the fields for pic, and those of the operator: the status and the finalizers."""
+    fields = _fields(entry)
     metadata = dict(mapping(fields.get("f:metadata"), "f:metadata"))
     operator_fields: dict[str, object] = {}
     if "f:finalizers" in metadata:

@@ -118,7 +118,14 @@ class OperatorRules(HostRules):
             )
         search = tunnel_search(self._settings, namespace)
         if tunnel_namespace:
-            _permit(tunnel_namespace, reference, search)
+            # The operator does not check whether a namespace may use a tunnel of another one, so
+            # without this list an annotation could use any tunnel in the cluster.
+            if tunnel_namespace not in search:
+                raise TunnelError(
+                    Reason.TUNNEL_NOT_FOUND,
+                    f"tunnel {reference} is not allowed, because"
+                    f" {wording.setting('tunnelNamespaces')} does not list {tunnel_namespace}",
+                )
             search = (tunnel_namespace,)
         tunnel = self._locate(name, search, namespace)
         doubt = self.absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
@@ -204,9 +211,7 @@ class OperatorRules(HostRules):
         if tunnel.organization is None or self._organizations is None:
             return None
         organization = self._organizations.get(tunnel.organization)
-        if organization is None and self.absences.tolerates(ORGANIZATION, *tunnel.organization):
-            return None
-        if organization is None:
+        if organization is None and not self.absences.tolerates(ORGANIZATION, *tunnel.organization):
             raise TunnelError(
                 Reason.ORGANIZATION_NOT_FOUND,
                 f"PangolinOrganization {'/'.join(tunnel.organization)} of tunnel"
@@ -234,17 +239,6 @@ def _answer(find: Callable[[], ResolvedTunnel]) -> ResolvedTunnel | Problem:
         return find()
     except TunnelError as error:
         return error.problem
-
-
-def _permit(tunnel_namespace: str, reference: str, search: Sequence[str]) -> None:
-    # The operator does not check whether a namespace may use a tunnel of another one, so without
-    # this list an annotation could use any tunnel in the cluster.
-    if tunnel_namespace not in search:
-        raise TunnelError(
-            Reason.TUNNEL_NOT_FOUND,
-            f"tunnel {reference} is not allowed, because {wording.setting('tunnelNamespaces')}"
-            f" does not list {tunnel_namespace}",
-        )
 
 
 def _waiting(tunnel: Tunnel) -> str:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
-from pic.core.errors import FailureClass, PangolinError, TargetError
+from pic.core.errors import FailureClass, PangolinError
 from pic.core.remedies import CreateSite
 from pic.model.notices import Reason
 from pic.model.plan import listed_sites
@@ -21,7 +21,6 @@ from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.memory import Memory, Ownership, PlanRequest
 from pic.planning.plan import desired_hosts
 from pic.report.findings import (
-    UNREACHABLE,
     USAGE,
     Finding,
     failed,
@@ -35,7 +34,7 @@ from pic.settings.ports import allows
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
-from pic.targets.base.doctor_context import DoctorContext
+from pic.targets.base.doctor_context import DoctorContext, failed_by
 from pic.targets.pangolin_api import doctor_audit, rules
 from pic.targets.pangolin_api import doctor_features as features
 from pic.targets.pangolin_api.client import client, naming, self_test
@@ -68,20 +67,21 @@ def examine(
         settings: Where Pangolin is.
         raw: The objects of the cluster, whose features need more.
     """
+    raw = raw or RawSnapshot()
     yield from run_check(PLUGIN, lambda: plugin_check.examine(context, "pangolin", PLUGIN))
     try:
         connected = connect(context, settings)
     except PangolinError as error:
-        snapshot = assemble.snapshot(raw or RawSnapshot())
-        yield _failed(REACHED, api_host.blamed(error, snapshot, settings))
+        snapshot = assemble.snapshot(raw)
+        yield failed_by(REACHED, api_host.blamed(error, snapshot, settings))
         names = (TLS, *AFTER, *[SELF_TEST] * context.self_test)
         yield from (skipped(name, "Pangolin does not answer") for name in names)
         return
     yield passed(REACHED, f"{settings.pangolin_url} is an Integration API that pic knows")
     yield _tls(settings)
-    yield from _organisation(connected.reader, settings, raw or RawSnapshot())
+    yield from _organisation(connected.reader, settings, raw)
     if context.self_test:
-        yield from _self_test(connected, settings, raw or RawSnapshot())
+        yield from _self_test(connected, settings, raw)
 
 
 def connect(context: DoctorContext, settings: Settings) -> Client:
@@ -99,13 +99,13 @@ def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Itera
     try:
         results = self_test.run(connected, settings.stack_id, is_spoken_for)
     except PangolinError as error:
-        yield _failed(SELF_TEST, error)
+        yield failed_by(SELF_TEST, error)
         return
     used = features.in_use(raw, settings)
     for result in results:
         name = f"{SELF_TEST}: {result.feature}"
         if result.error:
-            yield _failed(name, result.error)
+            yield failed_by(name, result.error)
         elif result.is_lacking and result.feature in used:
             yield failed(
                 name, f"this stack uses the feature, but {result.untried}", exit_code=USAGE
@@ -114,12 +114,6 @@ def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Itera
             yield skipped(name, f"not tried, because {result.untried}")
         else:
             yield passed(name, "pic set it, and read it back")
-
-
-def _failed(name: str, error: TargetError) -> Finding:
-    """Return the finding for an error. Its message names the remedy."""
-    is_usage = error.kind in (FailureClass.AUTH, FailureClass.INVALID)
-    return failed(name, str(error), exit_code=USAGE if is_usage else UNREACHABLE)
 
 
 def _tls(settings: Settings) -> Finding:
@@ -133,16 +127,17 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
     try:
         resources, sites, domains = reader.resources(), reader.sites(), reader.domains()
     except PangolinError as error:
-        yield _failed(KEY, error)
+        yield failed_by(KEY, error)
         yield from (skipped(name, "the check of the key failed") for name in AFTER[1:])
         return
+    ours = [row for row in resources if _is_ours(row, settings)]
     if not (resources or sites or domains):
         message = (
             f"organisation {settings.pangolin_org} is empty. Check {wording.setting('pangolinOrg')}"
         )
         yield failed(KEY, message, exit_code=USAGE)
     else:
-        yield from run_check(KEY, lambda: _rights(reader, resources, settings))
+        yield from run_check(KEY, lambda: _rights(reader, ours))
         yield from doctor_audit.examine(reader, resources)
     yield _members(reader)
     yield (default := _sites(sites, settings))
@@ -150,7 +145,6 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
         published = Published(settings.pangolin_url, settings.pangolin_org, sites, domains)
         yield from _hosts(published, raw, settings)
     yield _domains(domains)
-    ours = [row for row in resources if _is_ours(row, settings)]
     yield passed(
         RESOURCES, f"{len(ours)} belong to this stack, {len(resources) - len(ours)} do not"
     )
@@ -163,14 +157,11 @@ def _is_ours(row: PublicResource, settings: Settings) -> bool:
     return bool(settings.stack_id) and row.nice_id.startswith("pic-") and tail in row.nice_id
 
 
-def _rights(
-    reader: Reader, resources: Sequence[PublicResource], settings: Settings
-) -> Iterator[Finding]:
+def _rights(reader: Reader, ours: Sequence[PublicResource]) -> Iterator[Finding]:
     """Try each action by a request without content, which Pangolin refuses after the key."""
     tries = {"createResource": ("PUT", f"{reader.org_path}/{reader.dialect.word}")}
-    ours = next((row for row in resources if _is_ours(row, settings)), None)
     if ours:
-        path = reader.path(ours.id)
+        path = reader.path(ours[0].id)
         tries |= {
             "getResource": ("GET", path),
             "listTargets": ("GET", f"{path}/targets"),
@@ -194,7 +185,7 @@ def _members(reader: Reader) -> Finding:
     except PangolinError as error:
         if error.kind is FailureClass.AUTH:
             return skipped(MEMBERS, f"sso-roles and sso-users cannot be used: {error}")
-        return _failed(MEMBERS, error)
+        return failed_by(MEMBERS, error)
     return passed(MEMBERS, f"pic can list {len(roles)} roles and {len(users)} users")
 
 

@@ -34,6 +34,7 @@ _LISTS = {
     "emails": self_test.WHITELIST,
     "rules": self_test.RULES,
 }
+_OF_PRIVATE = {"roles": self_test.PRIVATE_ROLES, "users": self_test.PRIVATE_USERS}
 
 
 def sources(context: DoctorContext, settings: Settings) -> RawSnapshot:
@@ -63,17 +64,16 @@ def examine(
 
 def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
     """Return the optional features of the self-test that the sources or the register use."""
-    used = needs.of(raw)
-    lists = {_LISTS[it] for it in needs.parts_in_use(raw) if it in _LISTS}
-    features = {*lists, *(self_test.PORTS[it] for it, _ in _asked_ports(raw, settings))}
+    used, parts = needs.of(raw), needs.parts_in_use(raw)
+    features = {_LISTS[it] for it in parts if it in _LISTS}
+    features |= {self_test.PORTS[it] for it, _ in _asked_ports(raw, settings)}
     if settings.read_secrets:
         features |= {LOCK_WORDS[it] for it in used.locks}
     if used.response_headers:
         features.add(self_test.RESPONSE_HEADERS)
     if used.private:
         features.add(self_test.PRIVATE)
-        features |= {self_test.PRIVATE_ROLES} if self_test.ROLES in lists else set()
-        features |= {self_test.PRIVATE_USERS} if self_test.USERS in lists else set()
+        features |= {_OF_PRIVATE[it] for it in parts if it in _OF_PRIVATE}
     return features
 
 

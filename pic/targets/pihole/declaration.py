@@ -21,19 +21,12 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     return Declarations(
         model.RECORD_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
-        provider(snapshot.cluster_id, settings),
+        # It reads the password from its environment, so no password enters the state.
+        Provider("pihole", "pihole", provider_config.write(settings, snapshot.cluster_id)),
         DELETE_TIMEOUT,
         [_declaration(record, addresses) for record in plan.records],
         RECORDS_AT_ONCE,
     )
-
-
-def provider(cluster_id: str, settings: Settings) -> Provider:
-    """Return the only provider, which is bound to this Pi-hole and this cluster.
-
-    It reads the password from its environment, so no password enters the state.
-    """
-    return Provider("pihole", "pihole", provider_config.write(settings, cluster_id))
 
 
 def _declaration(record: Record, addresses: dict[str, set[str]]) -> Declaration:

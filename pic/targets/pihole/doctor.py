@@ -4,7 +4,6 @@ The doctor logs in as a run does, reads only, and logs out again.
 """
 
 import time
-from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from pic.cluster import listing
@@ -14,10 +13,8 @@ from pic.core.errors import ClusterError, FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence
 from pic.core.remedies import Deploy
-from pic.model.plan import LiveRecord, record_id
-from pic.model.register import Register
+from pic.model.plan import record_id
 from pic.report.findings import (
-    UNREACHABLE,
     USAGE,
     Finding,
     failed,
@@ -30,7 +27,7 @@ from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import PiholeApi, Settings
 from pic.snapshot import register
 from pic.targets.base import plugin_check
-from pic.targets.base.doctor_context import DoctorContext
+from pic.targets.base.doctor_context import DoctorContext, failed_by
 from pic.targets.pihole import live as record_ownership
 from pic.targets.pihole.client import answers, connect, dns_local, hosts_lines, requests, v6
 from pic.targets.pihole.client import lines as hosts_line
@@ -43,7 +40,6 @@ from pic.targets.pihole.client.v6_session import Session
 PLUGIN = "pihole plugin"
 REACHED, TLS, LOGIN = "pihole", "pihole TLS", "pihole login"
 RIGHTS, SEATS, RECORDS = "pihole rights", "pihole seats", "pihole records"
-CHECKS = (TLS, LOGIN, RIGHTS, SEATS, RECORDS)
 AFTER_LOGIN = (RIGHTS, SEATS, RECORDS)
 
 CONNECT_SECONDS = 5.0
@@ -53,7 +49,6 @@ API = "/api/config/webserver/api"
 WEB, APP, CLI = "the web password", "an app password", "its CLI password"
 ANY = "any password, because it has none"
 _NEARLY_FULL = 0.8
-_OURS, _LEGACY, _OTHERS = "ours", "legacy", "others"
 # The status codes of the interface for a client that has not logged in.
 _STATUS_BEFORE_LOGIN = (200, 401, 403)
 # Shorter than for a run: a user waits for the answer.
@@ -93,23 +88,21 @@ def examine(
     yield answer
     yield _tls(connection)
     login = _v6 if settings.pihole_api is PiholeApi.V6 else _dns_local
-    yield from login(connection)
+    try:
+        yield from login(connection)
+    except PiholeError as error:
+        yield failed_by(LOGIN, error)
+        yield from (skipped(name, "the login failed") for name in AFTER_LOGIN)
 
 
 def _no_answer(error: PiholeError) -> Iterator[Finding]:
     # Nothing but the certificate can be a matter of trust before a login.
     failing = TLS if error.kind is FailureClass.AUTH else REACHED
-    for name in (REACHED, *CHECKS):
+    for name in (REACHED, TLS, LOGIN, *AFTER_LOGIN):
         if name == failing:
-            yield _failed(name, error)
+            yield failed_by(name, error)
         else:
             yield skipped(name, "Pi-hole does not answer")
-
-
-def _failed(name: str, error: PiholeError) -> Finding:
-    """Return the finding for an error of Pi-hole or its client. Its message names the remedy."""
-    code = USAGE if error.kind in (FailureClass.AUTH, FailureClass.INVALID) else UNREACHABLE
-    return failed(name, str(error), exit_code=code)
 
 
 def _interface(connection: _Connection) -> Finding:
@@ -146,18 +139,12 @@ def _tls(connection: _Connection) -> Finding:
     return passed(TLS, "pic accepts the certificate")
 
 
-def _v6(connection: _Connection) -> Iterator[Finding]:
+def _v6(connection: _Connection) -> list[Finding]:
     """Log in, read, and log out, while no other run on this machine uses this Pi-hole."""
-    findings = []
-    client, environment = connection.client, connection.environment
-    try:
-        with connect.logged_in(client, environment, connection.timeouts) as session:
-            # The session must not stay open while the caller handles a finding.
-            findings = list(_session(session, connection.settings, environment))
-    except PiholeError as error:
-        yield _failed(LOGIN, error)
-        yield from (skipped(name, "the login failed") for name in AFTER_LOGIN)
-    yield from findings
+    secret = connect.password(connection.environment)
+    with connect.logged_in(connection.client, secret, connection.timeouts) as session:
+        # The session must not stay open while the caller handles a finding.
+        return list(_session(session, connection.settings, connection.environment))
 
 
 def _session(
@@ -215,7 +202,7 @@ def _rights(session: Session, password: str) -> Iterator[Finding]:
     try:
         v6.check_rights(session)
     except PiholeError as error:
-        yield _failed(RIGHTS, error)
+        yield failed_by(RIGHTS, error)
         return
     yield passed(RIGHTS, "pic may write the local DNS records")
 
@@ -258,11 +245,13 @@ def _records(
     made = remembered_records(settings, environment)
     # As in a run, the register says which lines of earlier versions are those of this stack.
     records = record_ownership.judged(records, {it.rpartition("/")[0] for it in made} or None)
-    counts = Counter(_owner(record) for record in records)
+    legacy = sum(it.legacy for it in records)
+    ours = sum(it.ours and not it.legacy for it in records)
+    foreign = len(records) - ours - legacy
     whose = "stack" if settings.stack_id else "cluster"
-    message = f"{counts[_OURS]} belong to this {whose}, {counts[_OTHERS]} do not"
-    if counts[_LEGACY]:
-        message += f", {counts[_LEGACY]} have the marker that all stacks of the cluster share"
+    message = f"{ours} belong to this {whose}, {foreign} do not"
+    if legacy:
+        message += f", {legacy} have the marker that all stacks of the cluster share"
     shadows = pihole.shadows()
     shadowed = sorted({it.host for it in records if it.ours and it.host in shadows})
     advice = [
@@ -270,7 +259,7 @@ def _records(
     ]
     advice += [*_fullness(lines, rules), *_lost(sorted(made - set(map(record_id, records))))]
     advice += _doubtful(lines, rules)
-    others = ["pic does not change the records of others"] if counts[_OTHERS] else []
+    others = ["pic does not change the records of others"] if foreign else []
     yield (warned if advice else passed)(RECORDS, message, "; ".join([*others, *advice]))
 
 
@@ -324,27 +313,13 @@ def _fullness(lines: Sequence[str], rules: Rules) -> Iterator[str]:
         )
 
 
-def _owner(record: LiveRecord) -> str:
-    if record.legacy:
-        return _LEGACY
-    return _OURS if record.ours else _OTHERS
-
-
 def _dns_local(connection: _Connection) -> Iterator[Finding]:
     """Read the records: this interface offers nothing else to check."""
     settings = connection.settings
-    try:
-        # Reading needs no cluster id, but a session asks for one.
-        reading = connect.read(
-            settings,
-            settings.cluster_id or "unknown",
-            connection.environment,
-            connection.timeouts,
-        )
-    except PiholeError as error:
-        yield _failed(LOGIN, error)
-        yield from (skipped(name, "the login failed") for name in AFTER_LOGIN)
-        return
+    # Reading needs no cluster id, but a session asks for one.
+    reading = connect.read(
+        settings, settings.cluster_id or "unknown", connection.environment, connection.timeouts
+    )
     yield passed(LOGIN, "Pi-hole accepts the token")
     yield skipped(RIGHTS, "this interface shows the rights only at a write")
     yield skipped(SEATS, "this interface has no sessions")
@@ -376,11 +351,7 @@ def remembered_records(
     return frozenset(
         name
         for stored in register.read(bodies).values()
-        if _is_of(stored, settings.stack_id)
+        if any(bucket.stack_id == settings.stack_id for bucket in stored.buckets.values())
         for name, entry in stored.records.items()
         if not entry.gone
     )
-
-
-def _is_of(stored: Register, stack_id: str) -> bool:
-    return any(bucket.stack_id == stack_id for bucket in stored.buckets.values())

@@ -86,24 +86,22 @@ def refusal(answer: PiholeResponse, action: str) -> PiholeError:
         answer: An answer with a status of 400 or higher.
         action: What pic tried to do, as in `reading its records`.
     """
+    problem = f"{action} failed: Pi-hole answered {_quoted(answer)}"
     match answer.status:
         case 400:
-            return _invalid(answer, action)
+            problem = ENVIRONMENT if "environment variable" in error_message(answer) else problem
+            return PiholeError(problem, kind=FailureClass.INVALID)
         case 401:
             # The session has already logged in again, so this is not an expired session id.
             return PiholeError(wrong_password(), kind=FailureClass.AUTH)
         case 403:
-            return _forbidden(answer, action)
+            return PiholeError(_forbidden(answer, action), kind=FailureClass.AUTH)
         case 429:
-            return rate_limited(answer)
+            # No session is free, or there were too many logins.
+            problem = SEATS if error_key(answer) == "api_seats_exceeded" else RATE
+            return PiholeError(problem, kind=FailureClass.RATE_LIMITED, retry_after=RETRY_AFTER)
         case _:
-            return PiholeError(f"{action} failed: Pi-hole answered {_quoted(answer)}")
-
-
-def rate_limited(answer: PiholeResponse) -> PiholeError:
-    """Return the error that a 429 stands for: no free session, or too many logins."""
-    message = SEATS if error_key(answer) == "api_seats_exceeded" else RATE
-    return PiholeError(message, kind=FailureClass.RATE_LIMITED, retry_after=RETRY_AFTER)
+            return PiholeError(problem)
 
 
 def error_key(answer: PiholeResponse) -> str:
@@ -130,27 +128,16 @@ def complaint(answer: PiholeResponse) -> str:
     return _LINE_NUMBER.sub("", hint).removeprefix(": ") + advice
 
 
-def _invalid(answer: PiholeResponse, action: str) -> PiholeError:
-    if "environment variable" in error_message(answer):
-        return PiholeError(ENVIRONMENT, kind=FailureClass.INVALID)
-    return PiholeError(
-        f"{action} failed: Pi-hole answered {_quoted(answer)}", kind=FailureClass.INVALID
-    )
-
-
-def _forbidden(answer: PiholeResponse, action: str) -> PiholeError:
-    hint, message = _error(answer, "hint"), error_message(answer)
+def _forbidden(answer: PiholeResponse, action: str) -> str:
     # A 403 has three causes, and only the English text of the answer tells them apart.
-    for applies, remedy in (
-        ("app_sudo" in hint, app_session_reads_only()),
-        ("CLI session" in hint, cli_session_reads_only()),
-        ("read-only mode" in message, READ_ONLY),
-    ):
-        if applies:
-            return PiholeError(remedy, kind=FailureClass.AUTH)
-    return PiholeError(
-        f"{action} is forbidden: Pi-hole answered {_quoted(answer)}", kind=FailureClass.AUTH
-    )
+    hint = _error(answer, "hint")
+    if "app_sudo" in hint:
+        return app_session_reads_only()
+    if "CLI session" in hint:
+        return cli_session_reads_only()
+    if "read-only mode" in error_message(answer):
+        return READ_ONLY
+    return f"{action} is forbidden: Pi-hole answered {_quoted(answer)}"
 
 
 def _error(answer: PiholeResponse, field: str) -> str:

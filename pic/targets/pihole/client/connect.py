@@ -122,15 +122,13 @@ def new_client(settings: Settings, timeouts: SessionTimeouts) -> PiholeClient:
 
 
 @contextlib.contextmanager
-def logged_in(
-    client: PiholeClient, environment: Environment, timeouts: SessionTimeouts
-) -> Iterator[Session]:
-    """Open a session of version 6 for requests of any kind, as `pic doctor` needs them.
+def logged_in(client: PiholeClient, secret: str, timeouts: SessionTimeouts) -> Iterator[Session]:
+    """Open a session of version 6 for requests of any kind.
 
     Raises:
-        PiholeError: The password is missing, Pi-hole does not answer, or it refuses the login.
+        PiholeError: Pi-hole does not answer, or it refuses the login.
     """
-    secret = password(environment)
+    # First the lock: a run that waits for it must not use up one of Pi-hole's 16 sessions.
     with hold_lock(client.url, timeouts.lock), Session(client, secret, timeouts.sleep) as session:
         yield session
 
@@ -189,8 +187,7 @@ def read(
 def _v6(
     client: PiholeClient, secret: str, rules: Rules, timeouts: SessionTimeouts
 ) -> Iterator[LocalRecords]:
-    # First the lock: a run that waits for it must not use up one of Pi-hole's 16 sessions.
-    with hold_lock(client.url, timeouts.lock), Session(client, secret, timeouts.sleep) as session:
+    with logged_in(client, secret, timeouts) as session:
         yield V6(session, rules)
 
 

@@ -14,7 +14,6 @@ from pic.model import names
 from pic.model.plan import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client import hosts_lines
-from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
 from pic.targets.pihole.client.protocol import RecordEdit
 
@@ -52,7 +51,7 @@ class DnsLocal:
         self._client = client
         self._headers = {"Authorization": f"Bearer {token}"}
         self._owned = owned
-        self._rules = Rules("", take_over)
+        self._take_over = take_over
 
     def read(self) -> tuple[LiveRecord, ...]:
         """Return every record, as `Hosts.read` does."""
@@ -97,16 +96,16 @@ class DnsLocal:
         """Return the edits that change no record of another owner, by host."""
         permitted = {}
         for host, edit in wanted.items():
-            addresses = _of_family_a(live.get(host, set()))
+            addresses = _of_family_a(live, host)
             # The engine deletes only records in its state, so a delete is always about our record.
             if edit.ip is None or not addresses or host in self._owned:
                 permitted[host] = edit
             elif edit.ip in addresses:
                 continue  # The host resolves as wanted, so the foreign record stays.
-            elif self._rules.take_over is TakeOver.ALL:
+            elif self._take_over is TakeOver.ALL:
                 permitted[host] = edit
             else:
-                failures[edit] = hosts_lines.conflict_error(edit, sorted(addresses), self._rules)
+                failures[edit] = hosts_lines.conflict_error(edit, addresses, self._take_over)
         return permitted
 
     def _round(
@@ -114,7 +113,7 @@ class DnsLocal:
     ) -> Failures:
         failures: Failures = {}
         for host, edit in wanted.items():
-            addresses = _of_family_a(live.get(host, set()))
+            addresses = _of_family_a(live, host)
             if edit.ip is None:
                 error = self._delete(host)
             elif replacing or edit.ip in addresses:
@@ -174,7 +173,7 @@ def _usable(edits: Sequence[RecordEdit], failures: Failures) -> dict[str, Record
                 usable[_checked_host(edit)] = edit
             except PiholeError as error:
                 failures[edit] = error
-    return {host: usable[host] for host in sorted(usable)}
+    return dict(sorted(usable.items()))
 
 
 def _checked_host(edit: RecordEdit) -> str:
@@ -191,11 +190,11 @@ def _checked_host(edit: RecordEdit) -> str:
 
 
 def _is_done(edit: RecordEdit, host: str, live: Addresses) -> bool:
-    return _of_family_a(live.get(host, set())) == ({edit.ip} - {None})
+    return _of_family_a(live, host) == ({edit.ip} - {None})
 
 
-def _of_family_a(addresses: set[str]) -> set[str]:
-    return {ip for ip in addresses if Family.of(ip) is Family.A}
+def _of_family_a(live: Addresses, host: str) -> set[str]:
+    return {ip for ip in live.get(host, ()) if Family.of(ip) is Family.A}
 
 
 def _record(row: object) -> tuple[str, str]:

@@ -262,33 +262,27 @@ def _decide(edit: RecordEdit, live: _Lines, rules: Rules) -> LineChange | None:
     ours, foreign = live.visible_to(edit)
     if edit.ip is None:
         return _removal(edit, None, ours) if ours else None
-    ip, text = _line(edit, edit.ip, rules.marker)
+    ip = checked_address(edit, edit.ip)
+    text = f"{ip} {normalise(edit.host)} # {rules.marker}"
     # A line of ours stays up to date even next to a foreign line with another address.
     if ours:
         # An interrupted update may have left several lines. The correct one stays where it is.
         correct = (at for at, it in ours.items() if it.ip == ip and written_names(it, rules.marker))
         keep = next(correct, None)
-        return _update(edit, text, ours, keep)
+        others = {index: line for index, line in ours.items() if index != keep}
+        return _removal(edit, text if keep is None else None, others) if others else None
     if not foreign:
         return LineChange(edit, text)
     may_replace = all(map(rules.may_take_over, foreign.values()))
     if may_replace and all(rules.maker(it) is Maker.OTHER_STACK for it in foreign.values()):
         return LineChange(edit, text, tuple(foreign))  # this stack may have had that id before
     # The host resolves as wanted already; a second line with the same address adds nothing.
-    if any(line.ip == ip for line in foreign.values()):
+    addresses = {line.ip for line in foreign.values()}
+    if ip in addresses:
         return None
     if not may_replace:
-        raise conflict_error(edit, [line.ip for line in foreign.values()], rules)
+        raise conflict_error(edit, addresses, rules.take_over)
     return LineChange(edit, text, tuple(foreign))
-
-
-def _update(
-    edit: RecordEdit, text: str, ours: Mapping[int, Line], keep: int | None
-) -> LineChange | None:
-    if keep is None:
-        return _removal(edit, text, ours)
-    others = {index: line for index, line in ours.items() if index != keep}
-    return _removal(edit, None, others) if others else None
 
 
 def _removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> LineChange:
@@ -297,18 +291,18 @@ def _removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> Li
     return LineChange(edit, text, removed, tuple(index for index in ours if index not in removed))
 
 
-def conflict_error(edit: RecordEdit, addresses: Sequence[str], rules: Rules) -> PiholeError:
+def conflict_error(edit: RecordEdit, addresses: set[str], take_over: TakeOver) -> PiholeError:
     """Return the error for a host that has foreign records with other addresses."""
     advice = (
         f"{wording.setting('piholeTakeOver')} does not cover it, or its line has other names too:"
         " change it by hand"
-        if rules.take_over is not TakeOver.NONE
+        if take_over is not TakeOver.NONE
         else f"remove it by hand, or set {wording.setting('piholeTakeOver')} to all (to pic for"
         " the record of another stack)"
     )
     return PiholeError(
         f"RecordConflict: pic wants {edit.host} with {edit.ip}, but Pi-hole has a record of another"
-        f" owner with {', '.join(sorted(set(addresses)))}. pic leaves it as it is: {advice}",
+        f" owner with {', '.join(sorted(addresses))}. pic leaves it as it is: {advice}",
         kind=FailureClass.INVALID,
     )
 
@@ -319,30 +313,16 @@ def checked_address(edit: RecordEdit, ip: str) -> str:
     Raises:
         PiholeError: The address or the host is invalid, or the address has another family.
     """
-    address = address_of(ip)
-    problem = _host_problem(edit.host)
+    address, refusal = address_of(ip), f"{edit.host!r} gets no record in Pi-hole"
     # A zone such as %eth0 names an interface of one machine, and Pi-hole refuses it.
     if address is None or "%" in address or Family.of(address) is not edit.family:
-        problem = f"{ip!r} is not an address for a record of type {edit.family}"
-        address = None
-    if address is None or problem:
-        raise PiholeError(
-            f"{edit.host!r} gets no record in Pi-hole: {problem}", kind=FailureClass.INVALID
-        )
-    return address
-
-
-def _host_problem(host: str) -> str:
+        problem = f"{refusal}: {ip!r} is not an address for a record of type {edit.family}"
+        raise PiholeError(problem, kind=FailureClass.INVALID)
     try:
-        normalise(host)
+        normalise(edit.host)
     except UnusableHostError as error:
-        return str(error)
-    return ""
-
-
-def _line(edit: RecordEdit, ip: str, marker: str) -> tuple[str, str]:
-    address = checked_address(edit, ip)
-    return address, f"{address} {normalise(edit.host)} # {marker}"
+        raise PiholeError(f"{refusal}: {error}", kind=FailureClass.INVALID) from None
+    return address
 
 
 def _tidy(text: str) -> str:

@@ -4,6 +4,7 @@ import ipaddress
 import re
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
+from itertools import takewhile
 
 from pic.core.frozen import frozen
 from pic.core.text import is_visible
@@ -60,17 +61,15 @@ def problem(text: str, *, utf8: bool = False) -> str:
         utf8: Whether it accepts names beyond ASCII, which FTL 6.7 does not.
     """
     address, *words = text.split() or [""]
-    comments = [index for index, word in enumerate(words) if word.startswith("#")]
-    names = words[: comments[0]] if comments else words
+    names = list(takewhile(lambda word: not word.startswith("#"), words))
     if "%" in address or address_of(address) is None:
         return f"{address!r} is no IP address"
     if not names:
         return "it has no host name"
-    as_read = (re.sub(r"[^\x00-\x7f]", "x", name) if utf8 else name for name in names)
-    bad = next(
-        (it for it, read in zip(names, as_read, strict=True) if not _is_accepted(read)), None
-    )
-    return "" if bad is None else f"{bad!r} is not a host name"
+    for name in names:
+        if not _is_accepted(re.sub(r"[^\x00-\x7f]", "x", name) if utf8 else name):
+            return f"{name!r} is not a host name"
+    return ""
 
 
 def _is_accepted(name: str) -> bool:
@@ -94,13 +93,10 @@ def written_names(line: Line, marker: str) -> int:
     return int(count) if before == marker and _SHARED.fullmatch(count) else 0
 
 
-def _comment(marker: str, count: int) -> str:
-    return marker if count == 1 else f"{marker}*{count}"
-
-
 def shared_line(ip: str, names: Sequence[str], marker: str) -> str:
     """Return the line of ours with some names."""
-    return f"{ip} {' '.join(names)} # {_comment(marker, len(names))}"
+    count = "" if len(names) == 1 else f"*{len(names)}"
+    return f"{ip} {' '.join(names)} # {marker}{count}"
 
 
 def shared_lines(ip: str, names: Sequence[str], marker: str) -> Iterator[str]:

@@ -55,36 +55,34 @@ class V6:
         """Apply edits, as `Hosts.apply` does."""
         failures: Failures = {}
         sent: Sequence[str] = ()
-        writes = 0
+        writes, marker = 0, self._rules.marker
         while True:
             live = self.lines()
             # The last write may have overwritten a line of another program, or the other way round.
-            lost = hosts_lines.lost_lines(sent, live, self._rules.marker)
-            merged = self._merge((*live, *lost), edits, failures)
+            lost = hosts_lines.lost_lines(sent, live, marker)
+            pending = [edit for edit in edits if edit not in failures]
+            merged = hosts_lines.merge((*live, *lost), pending, self._rules)
+            failures |= merged.refusals
             if merged.lines == live:
                 return failures
             if writes == MAX_WRITES:
                 return failures | _overrun(merged, lost)
-            self._check_rights()
-            marker = self._rules.marker
+            if not self._may_write:
+                check_rights(self._session)
+                self._may_write = True
             write = (
                 requests.restore(merged, marker)
                 if lost
                 else requests.next_write(live, merged.changes, marker)
             )
-            sent, refusals = self._write(live, write)
+            if isinstance(write, ReplaceList):
+                sent, refusals = self._replace_list(write)
+            else:
+                sent, refusals = (), self._edit_lines(live, write)
             failures |= refusals
             # Each refusal leaves one edit out of the next round, so refusals need no limit.
             if not refusals:
                 writes += 1
-
-    def _merge(
-        self, lines: Sequence[str], edits: Sequence[RecordEdit], failures: Failures
-    ) -> Merged:
-        pending = [edit for edit in edits if edit not in failures]
-        merged = hosts_lines.merge(lines, pending, self._rules)
-        failures |= merged.refusals
-        return merged
 
     def lines(self) -> tuple[str, ...]:
         """Return the lines of the list, unchanged.
@@ -101,19 +99,6 @@ class V6:
             )
         return tuple(lines)
 
-    def _check_rights(self) -> None:
-        if not self._may_write:
-            check_rights(self._session)
-            self._may_write = True
-
-    def _write(
-        self, live: Sequence[str], write: ReplaceList | EditLines
-    ) -> tuple[Sequence[str], Failures]:
-        """Write once; return the list that was sent, if any, and the refused edits."""
-        if isinstance(write, ReplaceList):
-            return self._replace_list(write)
-        return (), self._edit_lines(live, write)
-
     def _replace_list(self, write: ReplaceList) -> tuple[Sequence[str], Failures]:
         answer = self._session.request("PATCH", HOSTS_PATH, requests.list_body(write.lines))
         if answer.status < 300:
@@ -121,9 +106,9 @@ class V6:
         # Pi-hole refuses the whole list because of one line. If pic added that line, the next round
         # leaves its edit out. Any other line blocks every write.
         index = answers.position(answer)
-        text = write.lines[index] if index is not None and index < len(write.lines) else None
-        if text is None:
+        if index is None or index >= len(write.lines):
             raise answers.refusal(answer, "writing its records")
+        text = write.lines[index]
         changes = write.by_line.get(text)
         if changes is None:
             raise self._blocked(text, answer)
@@ -205,10 +190,9 @@ def check_rights(session: Session) -> None:
     detail = session.get(f"{HOSTS_PATH}?detailed=true", "reading its configuration")
     if config_value(detail, "dns", "hosts", "flags", "env_var") is True:
         raise PiholeError(answers.ENVIRONMENT, kind=FailureClass.INVALID)
-    path = ("misc", "readOnly")
-    misc = session.get(f"/api/config/{'/'.join(path)}?detailed=true", "reading its configuration")
-    if config_value(misc, *path, "value") is True:
-        fixed = config_value(misc, *path, "flags", "env_var") is True
+    misc = session.get("/api/config/misc/readOnly?detailed=true", "reading its configuration")
+    if config_value(misc, "misc", "readOnly", "value") is True:
+        fixed = config_value(misc, "misc", "readOnly", "flags", "env_var") is True
         message = answers.READ_ONLY_BY_VARIABLE if fixed else answers.READ_ONLY
         raise PiholeError(message, kind=FailureClass.AUTH)
 

@@ -7,7 +7,6 @@ so pic logs out even after an error.
 import contextlib
 import ssl
 from collections.abc import Callable
-from types import TracebackType
 from typing import Self
 
 from pic.core import wording
@@ -46,12 +45,7 @@ class Session:
         self._log_in()
         return self
 
-    def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        traceback: TracebackType | None,
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         """Log out; ignore a failure, because the work is already done."""
         with contextlib.suppress(PiholeError):
             if self._sid is not None:

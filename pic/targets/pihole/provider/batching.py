@@ -123,7 +123,7 @@ class Batcher:
 
     async def _submit(self, edit: RecordEdit | None) -> Records:
         if self._ended:
-            raise _interrupted()
+            raise PiholeError(INTERRUPTED)
         request = _Request(edit, asyncio.get_running_loop().create_future())
         self._requests.append(request)
         self._arrived.set()
@@ -139,7 +139,7 @@ class Batcher:
             await self._await_quiet()
             await self._run(self._next_batch())
         for request in self._requests:
-            request.settle(_interrupted())
+            request.settle(PiholeError(INTERRUPTED))
         await self._in_thread(self._connection.close)
         self._thread.shutdown()
 
@@ -168,8 +168,7 @@ class Batcher:
         batch: list[_Request] = []
         rest: list[_Request] = []
         for request in self._requests:
-            edit = request.edit
-            key = (edit.host, edit.family) if edit else request
+            key = request.edit.key if request.edit else request
             (rest if key in keys else batch).append(request)
             keys.add(key)
         self._requests = rest
@@ -219,20 +218,14 @@ class _Connection:
             failures = hosts.apply([edit for edit in edits if edit]) if any(edits) else {}
             records = hosts.read() if None in edits else ()
         except Exception as error:  # noqa: BLE001 - each caller waits for an answer
-            self._fail(error)
+            self.close()
+            # Unless the batch itself was invalid, the next one would fail in the same way, perhaps
+            # after a long timeout. So all later batches fail at once with the same error.
+            if not isinstance(error, PiholeError) or error.kind is not FailureClass.INVALID:
+                self._failure = error
             yield from (error for _ in edits)
         else:
             yield from (failures.get(edit, ()) if edit else records for edit in edits)
-
-    def _fail(self, error: Exception) -> None:
-        """End the session after the whole batch failed.
-
-        Unless the batch itself was invalid, the next one would fail in the same way, perhaps after
-        a long timeout. So all later batches fail at once with the same error.
-        """
-        self.close()
-        if not isinstance(error, PiholeError) or error.kind is not FailureClass.INVALID:
-            self._failure = error
 
     def _open(self, owned: Owned) -> LocalRecords:
         if self._failure:
@@ -244,7 +237,3 @@ class _Connection:
         if self._hosts is None:
             self._hosts = self._closing.enter_context(self._open_hosts(owned))
         return self._hosts
-
-
-def _interrupted() -> PiholeError:
-    return PiholeError(INTERRUPTED)

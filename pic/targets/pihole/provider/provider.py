@@ -5,12 +5,11 @@ nowhere. A preview sends Pi-hole only the reads of a refresh or an import.
 """
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import replace
 
 from pulumi.provider.experimental import provider as sdk
-from pulumi.provider.experimental.property_value import PropertyValue
 
 from pic.core.errors import PiholeError
 from pic.model.plan import Family, Maker, record_id
@@ -141,7 +140,7 @@ class PiholeProvider(sdk.Provider):
             self._configured.own(host)
 
 
-def _edit(properties: Mapping[str, PropertyValue]) -> RecordEdit:
+def _edit(properties: Values) -> RecordEdit:
     record = plain(properties)
     host, ip = str(record.get("host")), str(record.get("ip"))
     return RecordEdit(host, Family.of(ip), ip)
