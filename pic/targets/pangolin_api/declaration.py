@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.core.errors import FailureClass, PangolinError
+from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.knowledge import Basis, Knowledge
@@ -27,6 +27,7 @@ from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.host import renamed
 from pic.targets.pangolin_api.provider import inputs
@@ -174,10 +175,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     domain = "" if port else domain or (_NO_DOMAIN if live else "")
     if not (domain or port) or placed is None:
         missing = "site" if domain or port else "base domain"
-        raise PangolinError(
-            f"host {host}: its {missing} is no longer in the organisation. Run pic again",
-            kind=FailureClass.INVALID,
-        )
+        raise invalid(f"host {host}: its {missing} is no longer in the organisation. Run pic again")
     parts = members.with_provider_id(spec.access, published, detail)
     return Wanted(
         host=host,

@@ -18,7 +18,12 @@ from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.client import answers, client
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
-from pic.targets.pangolin_api.client.errors import ConflictError, NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.errors import (
+    ConflictError,
+    NoRouteError,
+    RejectedError,
+    invalid,
+)
 from pic.targets.pangolin_api.client.reading import Reader
 
 # Kubernetes starts a failed container again, so a wrong address need not take minutes to show.
@@ -58,7 +63,7 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
             f"{wording.setting('pangolinCa')} cannot be used ({error}), so set it to certificates"
             " in PEM"
         )
-        raise PangolinError(problem, kind=FailureClass.INVALID) from error
+        raise invalid(problem) from error
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
         response = http.send(http.pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
@@ -191,10 +196,9 @@ def _create(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
     }
     answer = reader.connection.send("PUT", path, body)
     if answer.status == 400 and _UNKNOWN_NICE_ID in answers.message_of(answer):
-        raise PangolinError(
+        raise invalid(
             "this Pangolin is too old for pic to create a site, so update it to 1.18 or later, or"
-            f" create the site in the dashboard and {wording.step(UseSite())}",
-            kind=FailureClass.INVALID,
+            f" create the site in the dashboard and {wording.step(UseSite())}"
         )
     # Another pod, or a request of a killed one, may have created it with the same credentials.
     with suppress(ConflictError):

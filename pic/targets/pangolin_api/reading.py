@@ -18,7 +18,7 @@ from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, private
 from pic.targets.pangolin_api.client.client import ApiServer
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
-from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, invalid
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader, dialect
 from pic.targets.pangolin_api.needs import NOTHING, Needs
@@ -161,10 +161,9 @@ def refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
     if rows:
         return
     # With a root key, Pangolin answers so for an organisation that does not exist.
-    raise PangolinError(
+    raise invalid(
         f"organisation {settings.pangolin_org} has no site, no base domain and no resource: check"
-        f" {wording.setting('pangolinOrg')}",
-        kind=FailureClass.INVALID,
+        f" {wording.setting('pangolinOrg')}"
     )
 
 

@@ -37,6 +37,7 @@ from pic.targets.pangolin_api.client.errors import (
     NoPortsError,
     RejectedError,
     UnfinishedError,
+    invalid,
     is_passing,
 )
 from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
@@ -141,10 +142,9 @@ class Client:
         """
         # No plan has this host, but a run that has not read Pangolin declares what the state has.
         if wanted.host == name_in(self.reader.connection.url):
-            raise PangolinError(
+            raise invalid(
                 f"{wanted.host} is the host of Pangolin's API, which pic never publishes. Run pic"
-                " again once the API answers",
-                kind=FailureClass.INVALID,
+                " again once the API answers"
             )
         wanted = _possible(wanted)
         is_listed = self.catalogue.may_have(wanted.host)
@@ -256,9 +256,8 @@ class Client:
         if live.host != wanted.host:
             # Nothing is public yet, so it can go without a trace.
             self.delete(live.id)
-            raise PangolinError(
-                f"Pangolin created {live.host} instead of {wanted.host}. Check the base domain",
-                kind=FailureClass.INVALID,
+            raise invalid(
+                f"Pangolin created {live.host} instead of {wanted.host}. Check the base domain"
             )
         return live
 
@@ -335,5 +334,5 @@ def _possible(wanted: Wanted) -> Wanted:
     """Return what can be sent of a resource, or refuse it."""
     problems = steps.problems(wanted)
     if problems:
-        raise PangolinError(f"host {wanted.host}: {'; '.join(problems)}", kind=FailureClass.INVALID)
+        raise invalid(f"host {wanted.host}: {'; '.join(problems)}")
     return steps.of_port(wanted) if wanted.port else wanted

@@ -19,7 +19,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.core.remedies import Set
-from pic.targets.pangolin_api.client.errors import GivenUpError
+from pic.targets.pangolin_api.client.errors import GivenUpError, invalid
 
 KEY = credentials.API_KEY
 IN_FLIGHT = 4
@@ -202,10 +202,9 @@ class Connection:
             self._failed(method, str(unanswered))
             raise unanswered from error
         if location := response.redirect:
-            raise PangolinError(
+            raise invalid(
                 f"{self.url} redirects to {location}. Set {wording.setting('pangolinUrl')} to the"
-                " URL of the Integration API itself",
-                kind=FailureClass.INVALID,
+                " URL of the Integration API itself"
             )
         after = response.headers.get("Retry-After", "")
         retry_after = int(after) if after.isdecimal() else None
@@ -245,10 +244,9 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
     try:
         context = http.tls(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
-        raise PangolinError(
+        raise invalid(
             f"{wording.setting('pangolinCa')} is {ca!r}: {error.strerror or error}. Set it to a"
-            " PEM file of certificates",
-            kind=FailureClass.INVALID,
+            " PEM file of certificates"
         ) from error
     pool = http.pool(context, maxsize=IN_FLIGHT, block=True)
     return Connection(base, timeouts, key, pool, Patience(IN_FLIGHT))

@@ -79,3 +79,8 @@ def is_passing(error: PangolinError) -> bool:
     if isinstance(error, GivenUpError):
         return False
     return error.kind in (FailureClass.TEMPORARY, FailureClass.RATE_LIMITED)
+
+
+def invalid(message: str) -> PangolinError:
+    """Return an error that comes again until someone changes an object or a setting."""
+    return PangolinError(message, kind=FailureClass.INVALID)

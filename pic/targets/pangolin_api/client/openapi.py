@@ -9,10 +9,11 @@ because a Pangolin refuses a whole body for one field that it does not know.
 from collections.abc import Iterator
 
 from pic.core import wording
-from pic.core.errors import FailureClass, PangolinError
+from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.snapshot.loose import part
+from pic.targets.pangolin_api.client.errors import invalid
 
 OLDEST = "1.17"
 WORDS = ("public-resource", "resource")  # the newest first
@@ -67,20 +68,18 @@ def read(document: object, url: str) -> Dialect:
                 _body(paths, f"{one}/target", "put"),
                 frozenset(map(str, _list(match, "enum"))),
             )
-    raise PangolinError(
+    raise invalid(
         f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
-        f" resources. Check {wording.setting('pangolinUrl')}",
-        kind=FailureClass.INVALID,
+        f" resources. Check {wording.setting('pangolinUrl')}"
     )
 
 
 def too_old(url: str, sign: str) -> PangolinError:
     """Return the error for a Pangolin that shows a sign of being too old."""
-    return PangolinError(
+    return invalid(
         f"pic needs Pangolin {OLDEST} or later, and the one at {url} seems older, because {sign}."
         " Update Pangolin, or list pangolin instead of pangolin-api in"
-        f" {wording.setting('targets')}",
-        kind=FailureClass.INVALID,
+        f" {wording.setting('targets')}"
     )
 
 

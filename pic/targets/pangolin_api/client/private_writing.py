@@ -18,6 +18,7 @@ from pic.targets.pangolin_api.client.errors import (
     NotOfferedError,
     RejectedError,
     UnfinishedError,
+    invalid,
 )
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.reading import Reader
@@ -105,9 +106,8 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
     else:
         if not gaps:
             return
-        problem = PangolinError(
-            f"Pangolin has accepted the private resource of {wanted.host}, but {gaps}",
-            kind=FailureClass.INVALID,
+        problem = invalid(
+            f"Pangolin has accepted the private resource of {wanted.host}, but {gaps}"
         )
     close(reader, live.id, wanted)
     raise UnfinishedError(live.id, problem) from problem
@@ -190,10 +190,7 @@ def _body(wanted: Wanted) -> Raw:
 def _backend(wanted: Wanted) -> Raw:
     backends = {(it.ip, it.port, it.method) for it in wanted.targets}
     if len(backends) != 1 or any(it.path for it in wanted.targets):
-        raise PangolinError(
-            f"{wanted.host} is private, so it must have exactly one backend and no paths",
-            kind=FailureClass.INVALID,
-        )
+        raise invalid(f"{wanted.host} is private, so it must have exactly one backend and no paths")
     ip, port, scheme = backends.pop()
     return {
         # In this mode Pangolin itself limits the ports to 80 and 443.

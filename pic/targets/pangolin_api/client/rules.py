@@ -12,8 +12,8 @@ ACCEPTs go for as long as the change takes, since then PASS only opens. No I/O.
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
+from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import PangolinRule
 
 _STEP = 100  # leaves room for rules in between
@@ -56,10 +56,9 @@ def check(rules: Sequence[PangolinRule], matches: frozenset[str]) -> None:
     """
     unknown = sorted({rule.match for rule in rules} - matches) if matches else []
     if unknown:
-        raise PangolinError(
+        raise invalid(
             f"this Pangolin does not support rules by {', '.join(unknown).lower()}. Update"
-            " Pangolin, or remove these rules",
-            kind=FailureClass.INVALID,
+            " Pangolin, or remove these rules"
         )
 
 

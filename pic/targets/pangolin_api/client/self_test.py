@@ -39,6 +39,7 @@ from pic.targets.pangolin_api.client.errors import (
     NotOfferedError,
     RejectedError,
     UnfinishedError,
+    invalid,
 )
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -133,10 +134,7 @@ def run(
 def _domain(client: Client) -> BaseDomain:
     domains = [it for it in client.reader.domains() if it.verified and not it.exact]
     if not domains:
-        raise PangolinError(
-            "the organisation has no verified base domain that allows subdomains",
-            kind=FailureClass.INVALID,
-        )
+        raise invalid("the organisation has no verified base domain that allows subdomains")
     return min(domains, key=lambda it: it.base)
 
 

@@ -16,13 +16,13 @@ from dataclasses import replace
 from ipaddress import IPv6Address
 from typing import TypeVar
 
-from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import header_rows
 from pic.model.backends import Backend
 from pic.model.pass_through import SSO_PROVIDER
 from pic.targets.pangolin_api.client import locks, naming, parse, rules, targets
+from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -287,10 +287,9 @@ def _changed(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
 def _check(body: Raw, fields: frozenset[str], what: str) -> None:
     unknown = sorted(body.keys() - fields)
     if unknown:
-        raise PangolinError(
+        raise invalid(
             f"this Pangolin does not support {', '.join(unknown)} of {what}. Update Pangolin, or"
-            " remove the annotation that needs it",
-            kind=FailureClass.INVALID,
+            " remove the annotation that needs it"
         )
 
 

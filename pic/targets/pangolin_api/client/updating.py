@@ -33,6 +33,7 @@ from pic.targets.pangolin_api.client.errors import (
     GoneError,
     NotInForceError,
     RejectedError,
+    invalid,
     is_passing,
 )
 from pic.targets.pangolin_api.client.lag import Lag
@@ -162,7 +163,7 @@ class ResourceUpdate:
         # Without a target nothing is public, so every unknown switch can just be sent.
         unknown = readback.unknown(live, wanted) if live.targets or live.unread else ""
         if problem := unknown or readback.beyond_policy(live, wanted):
-            raise PangolinError(problem, kind=FailureClass.INVALID)
+            raise invalid(problem)
         change = steps.plan(live, self._own(), self._reader.dialect)
         self._read_credentials(change)
         return change
@@ -173,7 +174,7 @@ class ResourceUpdate:
         names = {step.lock for step in change.all if step.lock and step.body is None}
         for name in sorted(names - self._credentials.keys()):
             if read is None:
-                raise PangolinError(f"pic has no value for the {name}", kind=FailureClass.INVALID)
+                raise invalid(f"pic has no value for the {name}")
             self._credentials[name] = read(name, self._wanted.locks[name])
 
     def _own(self) -> Wanted:
@@ -388,10 +389,9 @@ class ResourceUpdate:
             if targets.are_in_pool(row.fields for row in rows if f"/target/{row.id}" not in old):
                 return
             if waited >= self._reader.connection.timeouts.health:
-                raise PangolinError(
+                raise invalid(
                     f"a new backend is not healthy after {waited:g} s, so the old backend stays."
-                    " Check the path of its health check",
-                    kind=FailureClass.INVALID,
+                    " Check the path of its health check"
                 )
             self._sleep(_POLL)
             waited += _POLL

@@ -23,6 +23,7 @@ from pic.targets.pangolin_api.client.errors import (
     GoneError,
     RejectedError,
     UnfinishedError,
+    invalid,
 )
 from pic.targets.pangolin_api.client.memo import Memo
 from pic.targets.pangolin_api.client.model import (
@@ -69,10 +70,9 @@ class SharedClient:
 
 
 def _no_secrets(lock: str, stamp: str) -> LockValue:
-    raise PangolinError(
+    raise invalid(
         f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but"
-        f" {wording.setting('readSecrets')} is off. Set it to true",
-        kind=FailureClass.INVALID,
+        f" {wording.setting('readSecrets')} is off. Set it to true"
     )
 
 
@@ -184,7 +184,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
 
     try:
         if why := text(properties.get(resource.UNREAD)):
-            unread = PangolinError(why, kind=FailureClass.INVALID)
+            unread = invalid(why)
             behind = _protect(client, number, state, wanted, unread)
         else:
             behind = _from_live(client, number, state, wanted, send)
@@ -310,10 +310,9 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
 
 def _refuse_another(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
     if not resource.is_same(host, nice_id, state):
-        raise PangolinError(
+        raise invalid(
             f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"
             f" {text(state.get(resource.HOST))}, so pic leaves it unchanged. Check"
             f" {wording.setting('pangolinUrl')} and {wording.setting('pangolinOrg')}, or run"
-            " pulumi refresh to remove the resource from the state",
-            kind=FailureClass.INVALID,
+            " pulumi refresh to remove the resource from the state"
         )

@@ -20,7 +20,7 @@ from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
 from pic.targets.base.values import plain, wrapped
 from pic.targets.pangolin_api.client import readback
 from pic.targets.pangolin_api.client.client import ApiServer, Client
-from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, invalid
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClient
 
@@ -53,10 +53,9 @@ class PangolinProvider(sdk.Provider):
         args = plain(request.args)
         server = ApiServer(*(text(args.get(name)) for name in ("url", "org", "ca")))
         if not server.url or not server.org:
-            raise PangolinError(
+            raise invalid(
                 f"the provider needs url and org: set {wording.setting('pangolinUrl')} and"
-                f" {wording.setting('pangolinOrg')}",
-                kind=FailureClass.INVALID,
+                f" {wording.setting('pangolinOrg')}"
             )
         self._link = SharedClient(lambda: self._connect(server))
         if self._secrets and args.get(READS_SECRETS):

@@ -6,13 +6,13 @@ Two forms of the same targets are equal: in another order, or with the default p
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
 from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
 from pic.model.ports import Port
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
+from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks
 from pic.targets.pangolin_api.provider.backend_inputs import HEALTH, PROPERTIES, TARGETS
@@ -87,9 +87,8 @@ def parse_id(identifier: str) -> ResourceId:
     """
     if identifier.isascii() and identifier.removeprefix("-").isdecimal():
         return ResourceId(identifier)
-    raise PangolinError(
-        f"{identifier[:80]!r} is not the id of a resource: write the resourceId, such as 12",
-        kind=FailureClass.INVALID,
+    raise invalid(
+        f"{identifier[:80]!r} is not the id of a resource: write the resourceId, such as 12"
     )
 
 

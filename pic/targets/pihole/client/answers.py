@@ -7,6 +7,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import text
 from pic.snapshot.loose import part
 from pic.targets.pihole.client.http import PiholeResponse
+from pic.targets.pihole.client.protocol import invalid
 
 # Seconds to wait after a 429, because Pi-hole sends no Retry-After header.
 RETRY_AFTER = 60
@@ -90,7 +91,7 @@ def refusal(answer: PiholeResponse, action: str) -> PiholeError:
     match answer.status:
         case 400:
             problem = ENVIRONMENT if "environment variable" in error_message(answer) else problem
-            return PiholeError(problem, kind=FailureClass.INVALID)
+            return invalid(problem)
         case 401:
             # The session has already logged in again, so this is not an expired session id.
             return PiholeError(wrong_password(), kind=FailureClass.AUTH)

@@ -16,7 +16,7 @@ from pic.targets.pihole.client.dns_local import DnsLocal
 from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient, Trust
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
-from pic.targets.pihole.client.protocol import LocalRecords
+from pic.targets.pihole.client.protocol import LocalRecords, invalid
 from pic.targets.pihole.client.v6 import V6
 from pic.targets.pihole.client.v6_session import Session
 
@@ -92,10 +92,9 @@ def open_session(
     client = new_client(settings, timeouts)
     # With an empty id, two clusters could delete each other's records: they would share one marker.
     if not cluster_id:
-        raise PiholeError(
+        raise invalid(
             "the id of the cluster is unknown, and pic marks its records with it: set"
-            f" {wording.setting('clusterId')}",
-            kind=FailureClass.INVALID,
+            f" {wording.setting('clusterId')}"
         )
     secret = password(environment)
     if settings.pihole_api is PiholeApi.V6:
@@ -113,10 +112,7 @@ def new_client(settings: Settings, timeouts: SessionTimeouts) -> PiholeClient:
         PiholeError: The URL is not set, or the certificate file is not readable.
     """
     if not settings.pihole_url:
-        raise PiholeError(
-            f"the URL of Pi-hole is not set: set {wording.setting('piholeUrl')}",
-            kind=FailureClass.INVALID,
-        )
+        raise invalid(f"the URL of Pi-hole is not set: set {wording.setting('piholeUrl')}")
     trust = Trust(settings.pihole_ca, settings.pihole_server_name, settings.pihole_insecure)
     return PiholeClient(settings.pihole_url, trust, timeouts.http)
 

@@ -15,7 +15,7 @@ from pic.model.plan import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
-from pic.targets.pihole.client.protocol import RecordEdit
+from pic.targets.pihole.client.protocol import RecordEdit, invalid
 
 RECORDS_PATH = "/admin/api/dns/local"
 RETRY_AFTER = 60  # seconds
@@ -180,10 +180,9 @@ def _checked_host(edit: RecordEdit) -> str:
     if edit.ip is None:
         return edit.host.lower().removesuffix(".")
     if edit.family is not Family.A:
-        raise PiholeError(
+        raise invalid(
             f"{edit.host} gets no record with {edit.ip}: the interface dns-local accepts only IPv4"
-            f" addresses; set {wording.setting('piholeApi')} to v6 for both families",
-            kind=FailureClass.INVALID,
+            f" addresses; set {wording.setting('piholeApi')} to v6 for both families"
         )
     hosts_lines.checked_address(edit, edit.ip)
     return names.normalise(edit.host)
@@ -206,11 +205,10 @@ def _record(row: object) -> tuple[str, str]:
 
 
 def _unknown_form() -> PiholeError:
-    return PiholeError(
+    return invalid(
         "Pi-hole returned its records in a form that pic does not know:"
         f" {wording.setting('piholeApi')} dns-local"
-        ' needs {"data": [{"domain": …, "ip": …}]}',
-        kind=FailureClass.INVALID,
+        ' needs {"data": [{"domain": …, "ip": …}]}'
     )
 
 
@@ -235,7 +233,7 @@ def _refusal(answer: PiholeResponse, action: str) -> PiholeError:
         case status if status < 500:
             # Version 6 answers an unknown path like this, and names its own interface.
             advice = _wrong_api() if "/api" in str(answer.data) else ""
-            return PiholeError(problem + advice, kind=FailureClass.INVALID)
+            return invalid(problem + advice)
         case _:
             return PiholeError(problem)
 

@@ -16,7 +16,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
 
 from pic.core import wording
-from pic.core.errors import FailureClass, PiholeError
+from pic.core.errors import PiholeError
 from pic.core.frozen import frozen
 from pic.model.names import UnusableHostError, normalise
 from pic.model.plan import Family, LiveRecord, Maker
@@ -31,7 +31,7 @@ from pic.targets.pihole.client.lines import (
     shared_line,
     written_names,
 )
-from pic.targets.pihole.client.protocol import RecordEdit
+from pic.targets.pihole.client.protocol import RecordEdit, invalid
 
 Key = tuple[str, Family]
 
@@ -300,10 +300,9 @@ def conflict_error(edit: RecordEdit, addresses: set[str], take_over: TakeOver) -
         else f"remove it by hand, or set {wording.setting('piholeTakeOver')} to all (to pic for"
         " the record of another stack)"
     )
-    return PiholeError(
+    return invalid(
         f"RecordConflict: pic wants {edit.host} with {edit.ip}, but Pi-hole has a record of another"
-        f" owner with {', '.join(sorted(addresses))}. pic leaves it as it is: {advice}",
-        kind=FailureClass.INVALID,
+        f" owner with {', '.join(sorted(addresses))}. pic leaves it as it is: {advice}"
     )
 
 
@@ -317,11 +316,11 @@ def checked_address(edit: RecordEdit, ip: str) -> str:
     # A zone such as %eth0 names an interface of one machine, and Pi-hole refuses it.
     if address is None or "%" in address or Family.of(address) is not edit.family:
         problem = f"{refusal}: {ip!r} is not an address for a record of type {edit.family}"
-        raise PiholeError(problem, kind=FailureClass.INVALID)
+        raise invalid(problem)
     try:
         normalise(edit.host)
     except UnusableHostError as error:
-        raise PiholeError(f"{refusal}: {error}", kind=FailureClass.INVALID) from None
+        raise invalid(f"{refusal}: {error}") from None
     return address
 
 

@@ -16,6 +16,7 @@ from pic.core import http, wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
+from pic.targets.pihole.client.protocol import invalid
 
 # Bytes of an answer. It is far more than a list of records needs, and keeps a server that is not a
 # Pi-hole from filling the memory.
@@ -139,10 +140,9 @@ class PiholeClient:
             except http.NoAnswerError as error:
                 raise self._unanswered(error) from error
             if answer.redirect:
-                raise PiholeError(
+                raise invalid(
                     f"{self.url} redirects to {answer.redirect}. Set"
-                    f" {wording.setting('piholeUrl')} to the URL of Pi-hole itself",
-                    kind=FailureClass.INVALID,
+                    f" {wording.setting('piholeUrl')} to the URL of Pi-hole itself"
                 )
             self.settled = True
         data, text = answer.object_or_quote()
@@ -211,10 +211,9 @@ def _context(trust: Trust) -> ssl.SSLContext:
     try:
         return http.tls(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
     except OSError as error:
-        raise PiholeError(
+        raise invalid(
             f"{wording.setting('piholeCa')} is {trust.ca!r}: {error.strerror or error}; set it to"
-            " a PEM file of certificates",
-            kind=FailureClass.INVALID,
+            " a PEM file of certificates"
         ) from error
 
 

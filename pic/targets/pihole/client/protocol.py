@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import Protocol
 
-from pic.core.errors import PiholeError
+from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.model.plan import Family, LiveRecord
 
@@ -59,3 +59,8 @@ class LocalRecords(Protocol):
         Raises:
             PiholeError: No edit could be done.
         """
+
+
+def invalid(message: str) -> PiholeError:
+    """Return an error that comes again until someone changes an object or a setting."""
+    return PiholeError(message, kind=FailureClass.INVALID)

@@ -9,13 +9,13 @@ new names of one address share lines as well.
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
 
-from pic.core.errors import FailureClass, PiholeError
+from pic.core.errors import PiholeError
 from pic.core.frozen import frozen
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.hosts_lines import LineChange, Merged, apply_changes
 from pic.targets.pihole.client.http import encode
 from pic.targets.pihole.client.lines import compact, parse, shared_lines
-from pic.targets.pihole.client.protocol import RecordEdit
+from pic.targets.pihole.client.protocol import RecordEdit, invalid
 
 # Bytes. Pi-hole treats a body of 65,535 bytes or more as empty.
 LARGEST_BODY = 65_000
@@ -133,11 +133,10 @@ def _line_by_line(lines: Sequence[str], changes: Sequence[LineChange], marker: s
     it, so no URL can name such a line.
     """
     refusals = {
-        change.edit: PiholeError(
+        change.edit: invalid(
             f"{change.edit.host}: the API of Pi-hole cannot delete the line {lines[at]!r} because"
             " it contains a slash, and the list is too long for one request: delete the line in"
-            " pihole.toml, since the web interface cannot either",
-            kind=FailureClass.INVALID,
+            " pihole.toml, since the web interface cannot either"
         )
         for change in changes
         for at in change.removed

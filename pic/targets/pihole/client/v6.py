@@ -16,7 +16,7 @@ from pic.targets.pihole.client import answers, hosts_lines, requests
 from pic.targets.pihole.client.hosts_lines import LineChange, Merged, Rules
 from pic.targets.pihole.client.http import PiholeResponse
 from pic.targets.pihole.client.lines import address_of, is_ours, name_of
-from pic.targets.pihole.client.protocol import RecordEdit
+from pic.targets.pihole.client.protocol import RecordEdit, invalid
 from pic.targets.pihole.client.requests import EditLines, Put, ReplaceList
 from pic.targets.pihole.client.v6_session import Session
 
@@ -92,10 +92,9 @@ class V6:
         """
         lines = config_value(self._session.get(HOSTS_PATH, "reading its records"), "dns", "hosts")
         if not isinstance(lines, list) or not all(isinstance(line, str) for line in lines):
-            raise PiholeError(
+            raise invalid(
                 "Pi-hole returned its local DNS records in a form that pic does not know: dns.hosts"
-                " is not a list of text",
-                kind=FailureClass.INVALID,
+                " is not a list of text"
             )
         return tuple(lines)
 
@@ -171,11 +170,10 @@ class V6:
     def _blocked(self, text: str, answer: PiholeResponse) -> PiholeError:
         ours = is_ours(text, self._rules.marker) or self._rules.is_legacy(text)
         owner = "that pic wrote" if ours else "of another owner"
-        return PiholeError(
+        return invalid(
             f"Pi-hole refuses every change of its local DNS records because of a line {owner}:"
             f" {text!r}: {answers.complaint(answer)}. Correct or remove the line in pihole.toml or"
-            " in the web interface",
-            kind=FailureClass.INVALID,
+            " in the web interface"
         )
 
 
@@ -189,7 +187,7 @@ def check_rights(session: Session) -> None:
     # start. So the answer to a write does not show the problem.
     detail = session.get(f"{HOSTS_PATH}?detailed=true", "reading its configuration")
     if config_value(detail, "dns", "hosts", "flags", "env_var") is True:
-        raise PiholeError(answers.ENVIRONMENT, kind=FailureClass.INVALID)
+        raise invalid(answers.ENVIRONMENT)
     misc = session.get("/api/config/misc/readOnly?detailed=true", "reading its configuration")
     if config_value(misc, "misc", "readOnly", "value") is True:
         fixed = config_value(misc, "misc", "readOnly", "flags", "env_var") is True
@@ -211,9 +209,7 @@ def _blamed(changes: Sequence[LineChange], answer: PiholeResponse) -> Sequence[L
 
 
 def _refusal(text: str, answer: PiholeResponse) -> PiholeError:
-    return PiholeError(
-        f"Pi-hole refuses {text!r}: {answers.complaint(answer)}", kind=FailureClass.INVALID
-    )
+    return invalid(f"Pi-hole refuses {text!r}: {answers.complaint(answer)}")
 
 
 def _overrun(merged: Merged, lost: Sequence[str]) -> Failures:

@@ -15,6 +15,7 @@ from pic.core.http import NoAnswerError
 from pic.core.json_values import Raw, text
 from pic.targets.pihole.client import answers
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
+from pic.targets.pihole.client.protocol import invalid
 
 ATTEMPTS = 3
 # Seconds. Pi-hole counts the logins within each second of its clock, so a longer pause is enough.
@@ -136,7 +137,7 @@ class Session:
             return answers.refusal(answer, "logging in")
         reason = answers.error_message(answer) or answer.text or "no message"
         message = _not_v6(self._client.url, f"{answer.status}: {reason}")
-        return PiholeError(message, kind=FailureClass.INVALID)
+        return invalid(message)
 
 
 def _header_value(sid: str) -> str:

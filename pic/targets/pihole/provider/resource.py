@@ -3,9 +3,9 @@
 import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 
-from pic.core.errors import FailureClass, PiholeError
 from pic.model import names
 from pic.model.plan import RECORD_TYPE, REPAIRS, Family, LiveRecord
+from pic.targets.pihole.client.protocol import invalid
 
 _TEXT = {"type": "string"}
 _FIELDS = {
@@ -89,9 +89,8 @@ def parse_id(identifier: str) -> tuple[str, Family]:
     try:
         return names.normalise(host), Family(family)
     except ValueError as error:
-        raise PiholeError(
-            f"{identifier[:80]!r} is not the id of a record: write HOST/A or HOST/AAAA",
-            kind=FailureClass.INVALID,
+        raise invalid(
+            f"{identifier[:80]!r} is not the id of a record: write HOST/A or HOST/AAAA"
         ) from error
 
 
