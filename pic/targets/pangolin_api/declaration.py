@@ -1,10 +1,8 @@
 """Declares planned hosts as resources of pic's own provider for Pangolin."""
 
-from collections.abc import Mapping
 from dataclasses import replace
 
 from pic.core.errors import PangolinError
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import (
@@ -19,7 +17,7 @@ from pic.model.plan import (
 )
 from pic.model.ports import Port
 from pic.model.published import Published
-from pic.model.resource_id import NO_ID, ResourceId
+from pic.model.resource_id import NO_ID
 from pic.model.secrets import Stamp
 from pic.planning.sources.locks import Secrets
 from pic.settings.parse import Settings
@@ -43,7 +41,7 @@ MOST_PAUSING = 4000
 
 def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
     """Return the declarations of all hosts of a plan. The engine imports those that are live."""
-    rows = _Rows.of(snapshot.published or Published())
+    rows = _Rows(snapshot.published or Published())
     live = {it.key: it for it in snapshot.live if it.pangolin_id}
     pausing = sum(_switches(it, live[it.key]) for it in plan.resources if it.key in live)
     # While their list is unread, private hosts stay as the state has them.
@@ -85,20 +83,15 @@ def provider(settings: Settings) -> Provider:
     return Provider("pangolin", "pangolin", given)
 
 
-@frozen
 class _Rows:
     """What an organisation has, and the niceIds of its resources in both directions."""
 
-    published: Published
-    ids: Mapping[tuple[str, bool], ResourceId]
-    nice_ids: Mapping[ResourceId, str]
-
-    @classmethod
-    def of(cls, published: Published) -> "_Rows":
+    def __init__(self, published: Published) -> None:
+        self.published = published
         # Private resources may share a niceId. The oldest has it.
         rows = sorted(published.resources, key=lambda row: -row.id.number)
-        ids = {(row.nice_id, row.private): row.id for row in rows}
-        return cls(published, ids, {row.id: row.nice_id for row in rows})
+        self.ids = {(row.nice_id, row.private): row.id for row in rows}
+        self.nice_ids = {row.id: row.nice_id for row in rows}
 
 
 def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:

@@ -5,7 +5,6 @@ neither does, `owners` tells by its backend. The list of Pangolin shows neither 
 pic only remembers those of a resource that it has not read on its own. No I/O.
 """
 
-from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -168,7 +167,7 @@ class _Conversion:
         ingresses = self.snapshot.sources_by_key()
         taken: set[tuple[str, str]] = set()
         rows = list(self._relevant())
-        duplicates = _duplicates(rows)
+        public = _public_by_host(rows)
         hosts = {row.id: row.host for row in rows}
         for row in sorted(map(self._as_made, rows), key=self._order):
             stack = self._stack(row)
@@ -179,7 +178,7 @@ class _Conversion:
             if hosts[row.id] != row.host:
                 live = replace(live, renamed=hosts[row.id])
             elif duplicate := next(
-                (it for it in duplicates.get(row.host, ()) if it.id != row.id), None
+                (it for it in public.get(row.host, ()) if it.id != row.id), None
             ):
                 live = _with_duplicate(live, duplicate)
             if live.key in taken:
@@ -307,13 +306,12 @@ class _Conversion:
         )
 
 
-def _duplicates(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
-    """Return the public resources of each host that has several resources."""
-    counts = Counter(row.host for row in rows)
-    duplicates: dict[str, list[PublicResource]] = {}
-    for row in (it for it in rows if counts[it.host] > 1 and not it.private):
-        duplicates.setdefault(row.host, []).append(row)
-    return duplicates
+def _public_by_host(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
+    public: dict[str, list[PublicResource]] = {}
+    for row in rows:
+        if not row.private:
+            public.setdefault(row.host, []).append(row)
+    return public
 
 
 def _with_duplicate(live: PangolinHost, duplicate: PublicResource) -> PangolinHost:

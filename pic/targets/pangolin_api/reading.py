@@ -67,7 +67,17 @@ def read(
         PangolinError: It cannot be read completely.
     """
     reader, rows = _resources(settings, environment, timeouts, word)
-    return with_needs(reader, _published(reader, settings, rows), needs)
+    sites, domains = reader.sites(), reader.domains()
+    refuse_nothing(settings, rows or sites or domains)
+    published = Published(
+        settings.pangolin_url,
+        settings.pangolin_org,
+        sites,
+        domains,
+        tuple(row for row in rows if row.host),
+        word=reader.dialect.word,
+    )
+    return with_needs(reader, published, needs)
 
 
 def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
@@ -141,19 +151,6 @@ def listed(
     reader = connect(settings, environment, None, before.word)
     more = _private(reader) if any(row.private for row in before.resources) else ()
     return (*reader.resources(), *more)
-
-
-def _published(reader: Reader, settings: Settings, rows: Sequence[PublicResource]) -> Published:
-    sites, domains = reader.sites(), reader.domains()
-    refuse_nothing(settings, rows or sites or domains)
-    return Published(
-        settings.pangolin_url,
-        settings.pangolin_org,
-        sites,
-        domains,
-        tuple(row for row in rows if row.host),
-        word=reader.dialect.word,
-    )
 
 
 def refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:

@@ -153,10 +153,13 @@ class ApiRules(HostRules):
         host, is_private = applicant.host, other.pangolin_id.private
         if kind is OwnerKind.OTHER_STACK:
             usual = self._of_stack(applicant, other)
-        else:
+        elif kind is OwnerKind.EARLIER:
             usual = (
-                _of_earlier() if kind is OwnerKind.EARLIER else self._of_stranger(applicant, other)
+                f"it belongs to the stack in {wording.setting('adoptFrom')}. Remove the host from"
+                " that stack"
             )
+        else:
+            usual = self._of_stranger(applicant, other)
         if other.refusal:
             usual = f"{wording.setting('takeOver')} cannot take it over: {other.refusal}"
         message = (
@@ -331,10 +334,3 @@ def _missing(reference: str, matches: tuple[Site, ...], published: Published) ->
         f" {others}{wording.sentence(remedy)}"
     )
     return Problem(Reason.TUNNEL_NOT_FOUND, message, remedy=remedy)
-
-
-def _of_earlier() -> str:
-    return (
-        f"it belongs to the stack in {wording.setting('adoptFrom')}. Remove the host from that"
-        " stack"
-    )

@@ -81,7 +81,8 @@ class PangolinApi(Target):
         if not settings.pangolin_url or raw.published is not None:
             return raw
         remembered = _remembered(raw, settings)
-        is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))
+        age = timedelta(hours=settings.deep_read_hours)
+        is_due = remembered is not None and known.is_due(remembered, raw.now, age)
         word = remembered.word if remembered and not is_due else ""
         try:
             asked = needs.of(needs.asking(raw, settings))
@@ -217,7 +218,10 @@ class PangolinApi(Target):
             ),
         )
         missing = [problem for value, problem in needed if not value]
-        missing += filter(None, [_key_problem(environment)])
+        try:
+            api_key(environment)
+        except PangolinError as error:
+            missing.append(str(error))
         return [
             f"{wording.setting('targets')} has pangolin-api, and {problem}" for problem in missing
         ]
@@ -293,18 +297,6 @@ def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
     """Return what the register of this stack says of this organisation."""
     found = register.organisations(raw.objects.get(CONFIG_MAP, ()))
     return next((it for it in found if matches_settings(it, settings)), None)
-
-
-def _age(settings: Settings) -> timedelta:
-    return timedelta(hours=settings.deep_read_hours)
-
-
-def _key_problem(environment: Mapping[str, str]) -> str:
-    try:
-        api_key(environment)
-    except PangolinError as error:
-        return str(error)
-    return ""
 
 
 TARGET = PangolinApi()

@@ -10,7 +10,6 @@ from pic.cluster import listing
 from pic.cluster.listing import Timeouts
 from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PiholeError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence
 from pic.core.remedies import Deploy
 from pic.model.plan import record_id
@@ -55,16 +54,6 @@ _STATUS_BEFORE_LOGIN = (200, 401, 403)
 TIMEOUTS = Timeouts(connect=5.0)
 
 
-@frozen
-class _Connection:
-    """A Pi-hole, and what is needed to log in."""
-
-    client: PiholeClient
-    settings: Settings
-    environment: Mapping[str, str]
-    timeouts: SessionTimeouts
-
-
 def examine(
     context: DoctorContext, settings: Settings, sleep: Callable[[float], None] = time.sleep
 ) -> Iterator[Finding]:
@@ -80,16 +69,21 @@ def examine(
     timeouts = SessionTimeouts(LockTimeouts(context.seconds), http, sleep)
     try:
         client = connect.new_client(settings, timeouts)
-        connection = _Connection(client, settings, context.environment, timeouts)
-        answer = _interface(connection)
+        answer = _interface(client, settings.pihole_api)
     except PiholeError as error:
         yield from _no_answer(error)
         return
     yield answer
-    yield _tls(connection)
-    login = _v6 if settings.pihole_api is PiholeApi.V6 else _dns_local
+    yield _tls(client, settings)
     try:
-        yield from login(connection)
+        if settings.pihole_api is PiholeApi.V6:
+            secret = connect.password(context.environment)
+            with connect.logged_in(client, secret, timeouts) as session:
+                # The session must not stay open while the caller handles a finding.
+                findings = list(_session(session, settings, context.environment))
+            yield from findings
+        else:
+            yield from _dns_local(settings, context.environment, timeouts)
     except PiholeError as error:
         yield failed_by(LOGIN, error)
         yield from (skipped(name, "the login failed") for name in AFTER_LOGIN)
@@ -105,13 +99,12 @@ def _no_answer(error: PiholeError) -> Iterator[Finding]:
             yield skipped(name, "Pi-hole does not answer")
 
 
-def _interface(connection: _Connection) -> Finding:
+def _interface(client: PiholeClient, api: PiholeApi) -> Finding:
     """Return that Pi-hole answers with the interface of the settings.
 
     Raises:
         PiholeError: It does not.
     """
-    client, api = connection.client, connection.settings.pihole_api
     is_v6 = api is PiholeApi.V6
     answer = client.send("GET", AUTH if is_v6 else dns_local.RECORDS_PATH)
     if answer.status not in _STATUS_BEFORE_LOGIN or (is_v6 and "session" not in answer.data):
@@ -123,11 +116,11 @@ def _interface(connection: _Connection) -> Finding:
     return passed(REACHED, f"{client.url} answers with the interface {api.value}")
 
 
-def _tls(connection: _Connection) -> Finding:
-    if not connection.client.url.startswith("https://"):
+def _tls(client: PiholeClient, settings: Settings) -> Finding:
+    if not client.url.startswith("https://"):
         advice = "set an https URL, unless you trust the network"
         return warned(TLS, "without TLS, pic sends the password as plain text", advice)
-    if connection.settings.pihole_insecure:
+    if settings.pihole_insecure:
         advice = (
             f"set {wording.setting('piholeCa')} and {wording.setting('piholeServerName')} instead"
         )
@@ -137,14 +130,6 @@ def _tls(connection: _Connection) -> Finding:
             advice,
         )
     return passed(TLS, "pic accepts the certificate")
-
-
-def _v6(connection: _Connection) -> list[Finding]:
-    """Log in, read, and log out, while no other run on this machine uses this Pi-hole."""
-    secret = connect.password(connection.environment)
-    with connect.logged_in(connection.client, secret, connection.timeouts) as session:
-        # The session must not stay open while the caller handles a finding.
-        return list(_session(session, connection.settings, connection.environment))
 
 
 def _session(
@@ -313,13 +298,12 @@ def _fullness(lines: Sequence[str], rules: Rules) -> Iterator[str]:
         )
 
 
-def _dns_local(connection: _Connection) -> Iterator[Finding]:
+def _dns_local(
+    settings: Settings, environment: Mapping[str, str], timeouts: SessionTimeouts
+) -> Iterator[Finding]:
     """Read the records: this interface offers nothing else to check."""
-    settings = connection.settings
     # Reading needs no cluster id, but a session asks for one.
-    reading = connect.read(
-        settings, settings.cluster_id or "unknown", connection.environment, connection.timeouts
-    )
+    reading = connect.read(settings, settings.cluster_id or "unknown", environment, timeouts)
     yield passed(LOGIN, "Pi-hole accepts the token")
     yield skipped(RIGHTS, "this interface shows the rights only at a write")
     yield skipped(SEATS, "this interface has no sessions")

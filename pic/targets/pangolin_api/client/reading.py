@@ -29,6 +29,8 @@ PAGE = 1000
 POLICY_ACTION = "getResourcePolicy"
 _ATTEMPTS = 3  # a list whose rows move between pages is read again
 Row = TypeVar("Row")
+# Returns the query for a page, by how many pages and how many rows have been read.
+Paging = Callable[[int, int], Mapping[str, str]]
 
 
 def dialect(connection: Connection) -> Dialect:
@@ -70,6 +72,15 @@ def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
     listed = {SSO: row.sso, WHITELIST: row.whitelist} if row else {}
     known = {name: value for name, value in listed.items() if value is not None}
     return replace(live, fields={**live.fields, **known}, locks=row.lock_ids if row else live.locks)
+
+
+def _by_number(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
+    query = {"page": str(pages + 1), "pageSize": str(PAGE)}
+    return {**query, "query": search} if search else query
+
+
+def _by_offset(_pages: int, rows: int) -> Mapping[str, str]:
+    return {"limit": str(PAGE), "offset": str(rows)}
 
 
 @frozen
@@ -121,7 +132,7 @@ class Reader:
     def domains(self) -> tuple[BaseDomain, ...]:
         """Return every base domain, verified or not."""
         path = f"{self.org_path}/domains"
-        return self._offsets(path, "domains", "listOrgDomains", parse.domain)
+        return self.pages(path, "domains", "listOrgDomains", parse.domain, _by_offset)
 
     def roles(self) -> tuple[Role, ...]:
         """Return every role."""
@@ -134,7 +145,7 @@ class Reader:
     def providers(self) -> dict[str, str]:
         """Return the id of each identity provider by its name; an empty id if several have it."""
         ids: dict[str, str] = {}
-        for row in self._offsets("/idp", "idps", "listIdps", dict):
+        for row in self.pages("/idp", "idps", "listIdps", dict, _by_offset):
             # An annotation cannot begin or end with a space.
             name = text(row.get("name")).strip()
             ids[name] = "" if name in ids else text(row.get("idpId"))
@@ -147,8 +158,8 @@ class Reader:
             search: A part of name, niceId or host that they must have; empty returns all.
         """
         path = f"{self.org_path}/{self.dialect.word}s"
-        query = {"query": search} if search else {}
-        return self.pages(path, "resources", "listResources", parse.listed, query)
+        paging = partial(_by_number, search=search)
+        return self.pages(path, "resources", "listResources", parse.listed, paging)
 
     def at(self, host: str) -> tuple[PublicResource, ...]:
         """Return the resources of the organisation that have a host or a port."""
@@ -176,7 +187,7 @@ class Reader:
                 live = as_listed(live, self.at(live.host))
             path = f"{self.path(resource)}/targets"
             live = replace(
-                live, targets=self._offsets(path, "targets", "listTargets", parse.target)
+                live, targets=self.pages(path, "targets", "listTargets", parse.target, _by_offset)
             )
             return live if wanted is None else self.with_access(live, wanted)
         except GoneError:
@@ -235,7 +246,9 @@ class Reader:
         return live
 
     def _with_rules(self, live: Live, path: str) -> Live:
-        single = partial(self._offsets, f"{path}/rules", "rules", "listResourceRules", parse.rule)
+        single = partial(
+            self.pages, f"{path}/rules", "rules", "listResourceRules", parse.rule, _by_offset
+        )
         rows = self._access_list(live, single, "rules", parse.rule)
         # Only the single list comes in the order of the priorities.
         return replace(live, rules=tuple(sorted(rows, key=lambda row: row[1].priority)))
@@ -297,7 +310,7 @@ class Reader:
         except RejectedError as error:
             if error.kind is not FailureClass.INVALID or "pageSize" not in error.quote:
                 raise
-        return self._offsets(path, name, action, make)
+        return self.pages(path, name, action, make, _by_offset)
 
     def pages(
         self,
@@ -305,49 +318,32 @@ class Reader:
         name: str,
         action: str,
         make: Callable[[Raw], Row],
-        query: Mapping[str, str] | None = None,
+        paging: Paging = _by_number,
     ) -> tuple[Row, ...]:
-        """Return a whole list that has numbered pages; `name` is its field in the answer."""
+        """Return a whole list that has pages; `name` is its field in the answer."""
 
-        def numbered(page: int, _: int) -> dict[str, str]:
-            return {"page": str(page + 1), "pageSize": str(PAGE), **(query or {})}
+        def whole() -> tuple[Row, ...]:
+            for _ in range(_ATTEMPTS):
+                rows: list[Row] = []
+                page, total = 0, 1
+                while len(rows) < total:
+                    answer = self._ask(path, paging(page, len(rows)))
+                    data = answers.data(answer, f"GET {path}", action)
+                    more, total = self._rows(data, name, path, make)
+                    if not more:
+                        break
+                    rows += more
+                    page += 1
+                # Rows are sorted by a name that need not be unique, so a row can be on two pages.
+                distinct = len(set(map(repr, rows)))
+                if len(rows) == distinct == total:
+                    return tuple(rows)
+            raise PangolinError(
+                f"GET {path} returned {distinct} of {total} rows, because the list changed while"
+                " pic was reading it. Run pic again"
+            )
 
-        return self._result(path, lambda: self._whole(path, name, action, make, numbered))
-
-    def _offsets(
-        self, path: str, name: str, action: str, make: Callable[[Raw], Row]
-    ) -> tuple[Row, ...]:
-        def offset(_: int, have: int) -> dict[str, str]:
-            return {"limit": str(PAGE), "offset": str(have)}
-
-        return self._result(path, lambda: self._whole(path, name, action, make, offset))
-
-    def _whole(
-        self,
-        path: str,
-        name: str,
-        action: str,
-        make: Callable[[Raw], Row],
-        query: Callable[[int, int], dict[str, str]],
-    ) -> tuple[Row, ...]:
-        for _ in range(_ATTEMPTS):
-            rows: list[Row] = []
-            page, total = 0, 1
-            while len(rows) < total:
-                data = answers.data(self._ask(path, query(page, len(rows))), f"GET {path}", action)
-                more, total = self._rows(data, name, path, make)
-                if not more:
-                    break
-                rows += more
-                page += 1
-            # Rows are sorted by a name that need not be unique, so a row can be on two pages.
-            distinct = len(set(map(repr, rows)))
-            if len(rows) == distinct == total:
-                return tuple(rows)
-        raise PangolinError(
-            f"GET {path} returned {distinct} of {total} rows, because the list changed while"
-            " pic was reading it. Run pic again"
-        )
+        return self._result(path, whole)
 
     def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
         """Read a path. A `ResourceReader` answers from memory here."""

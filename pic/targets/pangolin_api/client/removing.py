@@ -65,7 +65,11 @@ class Removals:
             return
         for resource, look in due.items():
             if resource in left:
-                look.set_exception(_still_there(resource))
+                message = (
+                    f"Pangolin still has resource {resource}, although it accepted the request to"
+                    " delete it. Run pic again"
+                )
+                look.set_exception(PangolinError(message))
             else:
                 look.set_result(None)
 
@@ -74,10 +78,3 @@ class Removals:
         if len(due) <= _FEW:
             return {resource for resource in due if reader.exists(resource)}
         return {row.id for row in reader.resources()}
-
-
-def _still_there(resource: ResourceId) -> PangolinError:
-    return PangolinError(
-        f"Pangolin still has resource {resource}, although it accepted the request to delete it."
-        " Run pic again"
-    )

@@ -73,15 +73,15 @@ class Steps:
             Pangolin drops the whole request, also a login or a block in it.
     """
 
-    tighten: tuple[WriteStep, ...] = ()
-    new: tuple[WriteStep, ...] = ()
-    old: tuple[WriteStep, ...] = ()
-    loosen: tuple[WriteStep, ...] = ()
-    wait_for_health: bool = False
-    closes: bool = False
-    is_blocked: bool = False
-    reopen: tuple[WriteStep, ...] = ()
-    provider: tuple[WriteStep, ...] = ()
+    tighten: tuple[WriteStep, ...]
+    new: tuple[WriteStep, ...]
+    old: tuple[WriteStep, ...]
+    loosen: tuple[WriteStep, ...]
+    wait_for_health: bool
+    closes: bool
+    is_blocked: bool
+    reopen: tuple[WriteStep, ...]
+    provider: tuple[WriteStep, ...]
 
     @property
     def all(self) -> tuple[WriteStep, ...]:

@@ -118,13 +118,8 @@ def _number(value: object) -> int:
 
 
 def problems(name: str, value: object) -> Iterator[str]:
-    """Yield what is wrong with a property that is a list."""
-    try:
-        parts = decode({name: value})
-    except MalformedError as error:
-        yield str(error)
-        return
-    for rule in parts["rules"] or ():
+    """Yield what is wrong with a property that is a list; raises as `decode` does."""
+    for rule in decode({name: value})["rules"] or ():
         if rule.action not in ACTIONS or rule.match not in MATCHES or not rule.value:
             yield f"{rule.action} {rule.match} {rule.value} is no rule"
 

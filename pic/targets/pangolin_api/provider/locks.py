@@ -6,7 +6,7 @@ id does. One in doubt names just the Secret: the lock stays pic's, and the next 
 
 from collections.abc import Iterator, Mapping
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.core.json_values import Raw, integer, mapping, text
 from pic.model.access import LOCKS
 from pic.model.plan import LOCK_IDS
 from pic.model.secrets import Stamp
@@ -25,13 +25,8 @@ def stamps(properties: Raw) -> dict[str, str]:
 
 
 def problems(value: object) -> Iterator[str]:
-    """Yield what is wrong with the stamps."""
-    try:
-        rows = mapping(value, STAMPS)
-    except MalformedError as error:
-        yield str(error)
-        return
-    for lock, stamp in rows.items():
+    """Yield what is wrong with the stamps, or raise a `MalformedError` if they are no map."""
+    for lock, stamp in mapping(value, STAMPS).items():
         if lock not in LOCKS or not isinstance(stamp, str):
             yield f"{lock} is not an authentication method that refers to a version of a Secret"
 

@@ -4,7 +4,7 @@ Two forms of the same targets are equal: in another order, or with the default p
 """
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
@@ -102,28 +102,32 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
         if value is None:
             if name in _REQUIRED or (name == "domainId" and not is_port):
                 yield name, "is missing"
-        elif name == locks.STAMPS:
-            yield from ((name, problem) for problem in locks.problems(value))
-        elif schema["type"] != "array" and not _has_type(value, schema):
+        elif schema["type"] not in ("array", "object") and not _has_type(value, schema):
             yield name, f"must be {_TYPE_WORDS[str(schema['type'])]}"
         else:
-            yield from ((name, problem) for problem in _value_problems(name, value, properties))
+            try:
+                yield from ((name, problem) for problem in _value_problems(name, value))
+            except MalformedError as error:
+                yield name, str(error)
 
 
-def _value_problems(name: str, value: object, properties: Raw) -> Iterable[str]:
+def _value_problems(name: str, value: object) -> Iterator[str]:
+    """Yield what is wrong with an input, or raise a `MalformedError` if it has another shape."""
     match name:
         case "host" if not Port.named(str(value)):
-            return _host_problems(str(value))
+            yield from _host_problems(str(value))
         case "niceId" if not _NICE_ID.fullmatch(str(value)):
-            return ["may have letters, digits and hyphens only"]
+            yield "may have letters, digits and hyphens only"
         case "domainId" if not value:
-            return ["is empty"]
+            yield "is empty"
         case "targets":
-            return _targets_problems(properties)
+            yield from _targets_problems(value)
+        case locks.STAMPS:
+            yield from locks.problems(value)
         case _ if name in access_inputs.LISTS:
-            return access_inputs.problems(name, value)
+            yield from access_inputs.problems(name, value)
         case _:
-            return ()
+            return
 
 
 def _host_problems(host: str) -> Iterator[str]:
@@ -136,12 +140,8 @@ def _host_problems(host: str) -> Iterator[str]:
         yield f"{host[:80]!r} is not in its normal form. Write {normal}"
 
 
-def _targets_problems(properties: Raw) -> Iterator[str]:
-    try:
-        rows = [mapping(row, "a target") for row in sequence(properties[TARGETS], TARGETS)]
-    except MalformedError as error:
-        yield str(error)
-        return
+def _targets_problems(value: object) -> Iterator[str]:
+    rows = [mapping(row, "a target") for row in sequence(value, TARGETS)]
     for row in rows:
         yield from _fields_problems(row)
     # What Pangolin would accept and serve otherwise.

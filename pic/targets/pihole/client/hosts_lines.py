@@ -162,15 +162,20 @@ def merge(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules) -> Me
 
     An edit replaces a line of ours in place. New lines come last, sorted by host.
     """
-    lines_by_key = _by_key(lines, rules)
+    lines_by_key = _by_key(lines)
+    own = {at for at, text in enumerate(lines) if rules.is_ours(text)}
+    with_legacy = own | {at for at, text in enumerate(lines) if rules.is_legacy(text)}
     wanted: dict[Key, RecordEdit] = {(name_of(edit.host), edit.family): edit for edit in edits}
     changes, refusals = [], {}
     # The threads of the engine come in any order, and the same edits should give the same list.
     for key in sorted(wanted):
+        edit = wanted[key]
         try:
-            change = _decide(wanted[key], lines_by_key.get(key, _Lines()), rules)
+            change = _decide(
+                edit, lines_by_key.get(key, {}), with_legacy if edit.legacy else own, rules
+            )
         except PiholeError as error:
-            refusals[wanted[key]] = error
+            refusals[edit] = error
         else:
             changes += [change] if change else []
     return Merged(apply_changes(lines, changes, rules.marker), tuple(changes), refusals)
@@ -226,40 +231,22 @@ def lost_lines(sent: Sequence[str], live: Sequence[str], marker: str) -> tuple[s
     return tuple(lost)
 
 
-@frozen
-class _Lines:
-    """The lines of one host and family, by position."""
-
-    ours: dict[int, Line] = field(default_factory=dict)
-    legacy: dict[int, Line] = field(default_factory=dict)
-    foreign: dict[int, Line] = field(default_factory=dict)
-
-    def kind(self, text: str, rules: Rules) -> dict[int, Line]:
-        """Return the lines to which a line belongs."""
-        if rules.is_ours(text):
-            return self.ours
-        return self.legacy if rules.is_legacy(text) else self.foreign
-
-    def visible_to(self, edit: RecordEdit) -> tuple[dict[int, Line], dict[int, Line]]:
-        """Return our lines and the foreign ones, as an edit says, each by position."""
-        ours, foreign = self.ours, {**self.foreign, **self.legacy}
-        if edit.legacy:
-            ours, foreign = {**self.ours, **self.legacy}, self.foreign
-        return dict(sorted(ours.items())), dict(sorted(foreign.items()))
-
-
-def _by_key(lines: Sequence[str], rules: Rules) -> dict[Key, _Lines]:
-    lines_by_key: dict[Key, _Lines] = {}
+def _by_key(lines: Sequence[str]) -> dict[Key, dict[int, Line]]:
+    """Return the lines of each host and family, by position."""
+    lines_by_key: dict[Key, dict[int, Line]] = {}
     for index, text in enumerate(lines):
         if line := parse(text):
             for name in line.names:
-                entry = lines_by_key.setdefault((name, line.family), _Lines())
-                entry.kind(text, rules)[index] = line
+                lines_by_key.setdefault((name, line.family), {})[index] = line
     return lines_by_key
 
 
-def _decide(edit: RecordEdit, live: _Lines, rules: Rules) -> LineChange | None:
-    ours, foreign = live.visible_to(edit)
+def _decide(
+    edit: RecordEdit, live: Mapping[int, Line], own: set[int], rules: Rules
+) -> LineChange | None:
+    """Decide by the lines of the edit's host and family; `own` has the positions of our lines."""
+    ours = {at: line for at, line in live.items() if at in own}
+    foreign = {at: line for at, line in live.items() if at not in own}
     if edit.ip is None:
         return _removal(edit, None, ours) if ours else None
     ip = checked_address(edit, edit.ip)

@@ -136,8 +136,11 @@ class Session:
         if answer.status in (401, 403, 429) or answer.status >= 500:
             return answers.refusal(answer, "logging in")
         reason = answers.error_message(answer) or answer.text or "no message"
-        message = _not_v6(self._client.url, f"{answer.status}: {reason}")
-        return invalid(message)
+        return invalid(
+            f"{self._client.url} answers, but not as a Pi-hole of version 6 does ({answer.status}:"
+            f" {reason}). Check {wording.setting('piholeUrl')}. If that is right, upgrade Pi-hole"
+            f" to v6.0.3 or newer, which {wording.setting('piholeApi')} v6 needs"
+        )
 
 
 def _header_value(sid: str) -> str:
@@ -145,11 +148,3 @@ def _header_value(sid: str) -> str:
     if not sid.isascii() or not sid.isprintable():
         raise PiholeError("Pi-hole returned a session id that an HTTP header cannot hold")
     return sid
-
-
-def _not_v6(url: str, answer: str) -> str:
-    return (
-        f"{url} answers, but not as a Pi-hole of version 6 does ({answer}). Check"
-        f" {wording.setting('piholeUrl')}. If that is right, upgrade Pi-hole to v6.0.3 or newer,"
-        f" which {wording.setting('piholeApi')} v6 needs"
-    )
