@@ -164,7 +164,7 @@ class Declarations:
     version: str
     provider: Provider
     delete_timeout: str
-    resources: Sequence[Declaration] = field(default=())
+    resources: Sequence[Declaration] = ()
     at_once: int = AT_ONCE
 
 

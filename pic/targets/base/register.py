@@ -1,7 +1,5 @@
 """Declares the register: one ConfigMap for each of its buckets that is not empty."""
 
-from dataclasses import replace
-
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
@@ -37,42 +35,33 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
     live = {*stored.parts, *stored.unreadable}
     namespace, planned = register_namespace(settings), plan.register or Register()
     moving = snapshot.state.moving if snapshot.state else frozenset()
-    return Declarations(
-        names.BUCKET_TYPE,
-        kubernetes.plugin_version(),
-        kubernetes.provider(snapshot.cluster_id, settings),
-        DELETE_TIMEOUT,
-        [
-            # A bucket leaves its former namespace only once the new one has it.
-            replace(
-                _declaration(digit, data, namespace, stack, is_live=digit in live),
-                creates_first=digit in moving,
+    buckets = []
+    for digit, data in register.data(planned).items():
+        name = names.register_name(stack.removeprefix(f"{PROJECT}."), digit)
+        # Planning holds what would not fit. It cannot hold what is live and not yet registered.
+        if sum(map(len, data.values())) > bucket_data.MOST_BYTES:
+            raise RefusedError(
+                f"the register would exceed the 1 MiB limit of ConfigMap {namespace}/{name}."
+                " Shorten the access rules of hosts, or divide the namespaces among stacks with"
+                f" {wording.setting('namespaces')}"
             )
-            for digit, data in register.data(planned).items()
-        ],
-    )
-
-
-def _declaration(
-    digit: str, data: dict[str, str], namespace: str, stack: str, *, is_live: bool
-) -> Declaration:
-    name = names.register_name(stack.removeprefix(f"{PROJECT}."), digit)
-    # Planning holds what would not fit. It cannot hold what is live and not yet registered.
-    if sum(map(len, data.values())) > bucket_data.MOST_BYTES:
-        raise RefusedError(
-            f"the register would exceed the 1 MiB limit of ConfigMap {namespace}/{name}. Shorten"
-            " the access rules of hosts, or divide the namespaces among stacks with"
-            f" {wording.setting('namespaces')}"
+        inputs = {
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "metadata": {
+                "name": name,
+                "namespace": namespace,
+                "labels": {names.STACK_LABEL: stack, names.BUCKET_LABEL: digit},
+                "annotations": ANNOTATIONS,
+            },
+            "data": data,
+        }
+        import_id = f"{namespace}/{name}" if digit in live else ""
+        # A bucket leaves its former namespace only once the new one has it.
+        buckets.append(
+            Declaration(names.bucket_name(digit), inputs, import_id, creates_first=digit in moving)
         )
-    inputs = {
-        "apiVersion": "v1",
-        "kind": "ConfigMap",
-        "metadata": {
-            "name": name,
-            "namespace": namespace,
-            "labels": {names.STACK_LABEL: stack, names.BUCKET_LABEL: digit},
-            "annotations": ANNOTATIONS,
-        },
-        "data": data,
-    }
-    return Declaration(names.bucket_name(digit), inputs, f"{namespace}/{name}" if is_live else "")
+    provider = kubernetes.provider(snapshot.cluster_id, settings)
+    return Declarations(
+        names.BUCKET_TYPE, kubernetes.plugin_version(), provider, DELETE_TIMEOUT, buckets
+    )

@@ -16,29 +16,27 @@ def decode(host: str, entry: StateResource, published: Published | None) -> Reso
 
     Without the organisation, as for the history, it has only who passes and where requests go.
     """
-    wanted = inputs.decode(entry.inputs)
-    spec = _outline(wanted) if published is None else _spec(wanted, published)
+    spec = _spec(inputs.decode(entry.inputs), published)
     return Resource(host, *entry.key, (), {}, spec, held=True)
 
 
-def _outline(wanted: Wanted) -> Spec:
-    # A backend on several sites is one.
-    planned = (_as_planned(wanted, it) for it in wanted.targets)
-    targets = dict.fromkeys(Backend(it.ip, it.port, it.method, it.path, it.match) for it in planned)
+def _spec(wanted: Wanted, published: Published | None) -> Spec:
     http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
-    parts = access.of_wanted(wanted, None)
-    return Spec(enabled=wanted.enabled, http=http, targets=tuple(targets), access=parts)
-
-
-def _spec(wanted: Wanted, published: Published) -> Spec:
-    placed = ((it.site, _as_planned(wanted, it)) for it in wanted.targets)
+    placed = [(it.site, _as_planned(wanted, it)) for it in wanted.targets]
+    if published is None:
+        # A backend on several sites is one.
+        once = dict.fromkeys(
+            Backend(it.ip, it.port, it.method, it.path, it.match) for _, it in placed
+        )
+        parts = access.of_wanted(wanted, None)
+        return Spec(enabled=wanted.enabled, http=http, targets=tuple(once), access=parts)
     tunnel, targets = sites.folded(published, placed)
     parts = members.with_provider_name(access.of_wanted(wanted, published.members), published)
     return Spec(
         enabled=wanted.enabled,
         name=wanted.host,
         tunnel=tunnel,
-        http=HttpConfig(sso=wanted.sso, block_access=wanted.block),
+        http=http,
         targets=targets,
         # What that deployment ended is no longer pic's, and so is not read.
         access=parts.in_force,

@@ -12,7 +12,7 @@ from pic.model import names
 from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
-from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
+from pic.model.policy import MEMBERS, WORDS
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.planning.notice_log import NoticeLog
@@ -169,10 +169,7 @@ def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
     for part, word in WORDS.items():
         if (values := getattr(has, part)) and part not in asked.managed:
             yield f"its {word} ({values if isinstance(values, int) else len(values)})"
-    if unread := sorted(word for part, word in WORDS.items() if part in _unknown(has)):
+    # Unknown members do not count without `sso`.
+    unknown = {*has.remembered, *has.unknown}.difference(() if has.sso else MEMBERS)
+    if unread := sorted(word for part, word in WORDS.items() if part in unknown):
         yield f"the settings that pic has not read and no annotation sets ({', '.join(unread)})"
-
-
-def _unknown(policy: AccessPolicy) -> set[Part]:
-    """Return the unknown parts that count: members do not without `sso`."""
-    return {*policy.remembered, *policy.unknown}.difference(() if policy.sso else MEMBERS)

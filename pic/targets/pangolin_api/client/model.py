@@ -142,7 +142,7 @@ class Live(HostOrPort):
     rules: tuple[tuple[int, PangolinRule], ...] = ()
     roles: frozenset[int] = frozenset()
     users: frozenset[str] = frozenset()
-    emails: frozenset[str] = field(default_factory=frozenset)
+    emails: frozenset[str] = frozenset()
     hides_users: bool = False
     unread: Mapping[str, PangolinError] = field(default_factory=dict)
     locks: Mapping[str, int] = field(default_factory=dict)

@@ -213,12 +213,9 @@ def _numbers(kept: Pairs, count: int) -> Iterator[int | None]:
     """Yield a priority for each wanted rule; None where there is no room for one."""
     before, low = 0, 0
     for at, (_, rule) in kept:
-        yield from _between(low, rule.priority, at - before)
+        new = at - before
+        space = (rule.priority - low) // (new + 1)
+        yield from (low + space * it if space > 0 else None for it in range(1, new + 1))
         yield rule.priority
         before, low = at + 1, rule.priority
     yield from (low + _STEP * at for at in range(1, count - before + 1))
-
-
-def _between(low: int, high: int, count: int) -> Iterator[int | None]:
-    space = (high - low) // (count + 1)
-    yield from (low + space * at if space > 0 else None for at in range(1, count + 1))
