@@ -23,7 +23,6 @@ from pic.backend import components
 from pic.core import component_wording, envelope, wording
 from pic.core.errors import PicError
 from pic.targets.base import partial
-from pic.targets.base.partial import PartialError
 
 DISTRIBUTION = "pangolin-ingress-controller"
 # A killed engine does not end its plugins. So this process checks this often whether its parent is
@@ -52,7 +51,7 @@ def _with_plain_error(method: Callable[..., Awaitable[Any]]) -> Any:
             if not isinstance(cause, PicError):
                 raise
             trailing: tuple[tuple[str, bytes], ...] = ()
-            if isinstance(cause, PartialError):
+            if isinstance(cause, partial.PartialError):
                 trailing, cause = partial.metadata(cause), cause.reason
             await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
 

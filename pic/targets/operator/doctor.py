@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from pic.cluster import listing, operator
-from pic.cluster.listing import Transport
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import operators
 from pic.report.findings import Finding, failed, not_needed, warned
@@ -12,7 +11,7 @@ from pic.settings.parse import Settings
 NAME = "operator"
 
 
-def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
+def examine(transport: listing.Transport, settings: Settings) -> Iterator[Finding]:
     """Yield the finding on the operator: a warning with its limits, unless it is down.
 
     Raises:

@@ -38,7 +38,6 @@ from pic.targets.base.doctor_context import DoctorContext, failed_by
 from pic.targets.pangolin_api import doctor_audit, rules
 from pic.targets.pangolin_api import doctor_features as features
 from pic.targets.pangolin_api.client import client, naming, self_test
-from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.reading import Reader
 
@@ -84,14 +83,14 @@ def examine(
         yield from _self_test(connected, settings, raw)
 
 
-def connect(context: DoctorContext, settings: Settings) -> Client:
+def connect(context: DoctorContext, settings: Settings) -> client.Client:
     """Connect to the organisation of a stack without retries; raises as `client.connect` does."""
-    server = ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
     timeouts = PangolinTimeouts(connect=CONNECT_SECONDS, read=context.seconds, retries=0)
     return client.connect(server, context.environment, timeouts)
 
 
-def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
+def _self_test(connected: client.Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
     def is_spoken_for(port: Port) -> bool:
         policy = settings.port_policy
         return any(allows(policy, namespace, port) for namespace in policy)

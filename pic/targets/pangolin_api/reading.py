@@ -16,7 +16,6 @@ from pic.model.published import (
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, private
-from pic.targets.pangolin_api.client.client import ApiServer
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, invalid
 from pic.targets.pangolin_api.client.openapi import Dialect
@@ -35,7 +34,7 @@ def connect(
     Raises:
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
-    server = ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
     waits = None
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.

@@ -30,8 +30,6 @@ from pic.targets.base.doctor_context import DoctorContext, failed_by
 from pic.targets.pihole import live as record_ownership
 from pic.targets.pihole.client import answers, connect, dns_local, hosts_lines, requests, v6
 from pic.targets.pihole.client import lines as hosts_line
-from pic.targets.pihole.client.connect import SessionTimeouts
-from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient
 from pic.targets.pihole.client.lock import LockTimeouts
 from pic.targets.pihole.client.v6_session import Session
@@ -66,7 +64,7 @@ def examine(
     """
     yield from run_check(PLUGIN, lambda: plugin_check.examine(context, "pihole", PLUGIN))
     http = HttpTimeouts(CONNECT_SECONDS, context.seconds)
-    timeouts = SessionTimeouts(LockTimeouts(context.seconds), http, sleep)
+    timeouts = connect.SessionTimeouts(LockTimeouts(context.seconds), http, sleep)
     try:
         client = connect.new_client(settings, timeouts)
         answer = _interface(client, settings.pihole_api)
@@ -269,7 +267,7 @@ def _blocking(lines: Sequence[str]) -> str:
     return ""
 
 
-def _doubtful(lines: Sequence[str], rules: Rules) -> Iterator[str]:
+def _doubtful(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
     """Yield advice on lines that pic has lost to an edit, or that only some Pi-holes accept."""
     for index, text in enumerate(lines):
         line = hosts_line.parse(text)
@@ -286,7 +284,7 @@ def _doubtful(lines: Sequence[str], rules: Rules) -> Iterator[str]:
             )
 
 
-def _fullness(lines: Sequence[str], rules: Rules) -> Iterator[str]:
+def _fullness(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
     """Yield advice on a list that soon does not fit into one request."""
     if requests.list_size(lines) > requests.LARGEST_FOR_WEB:
         yield 'the list is too long for the page "All settings" to save. Edit pihole.toml instead'
@@ -299,7 +297,7 @@ def _fullness(lines: Sequence[str], rules: Rules) -> Iterator[str]:
 
 
 def _dns_local(
-    settings: Settings, environment: Mapping[str, str], timeouts: SessionTimeouts
+    settings: Settings, environment: Mapping[str, str], timeouts: connect.SessionTimeouts
 ) -> Iterator[Finding]:
     """Read the records: this interface offers nothing else to check."""
     # Reading needs no cluster id, but a session asks for one.

@@ -11,7 +11,6 @@ from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.dns import records as dns_records
-from pic.planning.dns.records import report_lost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
@@ -73,7 +72,7 @@ class PiholeTarget(Target):
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one record for each host and address family."""
         desired = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
-        report_lost(request, desired.records, notices)
+        dns_records.report_lost(request, desired.records, notices)
         live, url = request.snapshot.records or (), request.settings.pihole_url
         notices.put(*markers.notices(live, desired.records, url))
         return replace(desired, removal_reasons=change_reasons.of_records(request, desired))

@@ -44,7 +44,6 @@ from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
 from pic.targets.pangolin_api.client.memo import Memo
 from pic.targets.pangolin_api.client.model import ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.client.updating import ATTEMPTS, ResourceUpdate, backoff
 
 
@@ -83,7 +82,7 @@ def connect(
     timeouts = timeouts or PangolinTimeouts()
     connection = open_connection(server.url, api_key(environment), timeouts, server.ca)
     dialect = dialect or reading.dialect(connection)
-    return Client(Reader(connection, dialect, server.org))
+    return Client(reading.Reader(connection, dialect, server.org))
 
 
 class Catalogue:
@@ -92,7 +91,7 @@ class Catalogue:
     A list that failed is not tried again: each of many hosts would wait as long for the same error.
     """
 
-    def __init__(self, reader: Reader) -> None:
+    def __init__(self, reader: reading.Reader) -> None:
         self._reader = reader
         self._memo = Memo((PangolinError,))
         self._hosts: set[str] = set()
@@ -125,7 +124,7 @@ class Client:
         sleep: Waits between attempts, and for the caches of the proxy.
     """
 
-    reader: Reader
+    reader: reading.Reader
     sleep: Callable[[float], None] = time.sleep
     catalogue: Catalogue = field(init=False)
 

@@ -23,7 +23,6 @@ from pic.targets.pangolin_api.client.connection import Answer, Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.memo import Memo, Refusals
 from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live, Wanted
-from pic.targets.pangolin_api.client.openapi import Dialect
 
 PAGE = 1000
 POLICY_ACTION = "getResourcePolicy"
@@ -33,7 +32,7 @@ Row = TypeVar("Row")
 Paging = Callable[[int, int], Mapping[str, str]]
 
 
-def dialect(connection: Connection) -> Dialect:
+def dialect(connection: Connection) -> openapi.Dialect:
     """Ask the server what it can do; it costs no check of the key.
 
     Raises:
@@ -97,7 +96,7 @@ class Reader:
     """
 
     connection: Connection
-    dialect: Dialect
+    dialect: openapi.Dialect
     org: str
     org_lists: Memo = field(default_factory=Memo, compare=False, repr=False)
     refusals: Refusals = field(default_factory=Refusals, compare=False, repr=False)

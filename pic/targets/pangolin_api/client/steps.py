@@ -34,8 +34,6 @@ from pic.targets.pangolin_api.client.model import (
     Wanted,
 )
 from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.rules import LoginPhases, RuleChange
-from pic.targets.pangolin_api.client.targets import TargetChanges
 
 METHODS = ("http", "https", "h2c")
 _LAST_PRIORITY = 1000
@@ -202,7 +200,7 @@ def protection(live: Live, wanted: Wanted) -> Raw:
     return fields
 
 
-def _new_targets(change: TargetChanges) -> Iterator[WriteStep]:
+def _new_targets(change: targets.TargetChanges) -> Iterator[WriteStep]:
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
     for target, body in change.updates:
@@ -346,10 +344,12 @@ class _Access:
             self._between = {WHITELIST} if is_replaced else self._before & self._after
             going = change.going if moves else change.going - change.coming
             self._early = replace(self._early, going=going)
-        logins = LoginPhases(before=self._had_login, between=self._had_login or has_login)
+        logins = rules.LoginPhases(before=self._had_login, between=self._had_login or has_login)
         # Rules that pic does not set neither come nor go.
         live_rules = () if wanted.rules is None else live.rules
-        self._rules = RuleChange(live_rules, wanted.rules or (), logins, is_ruled=self._is_ruled)
+        self._rules = rules.RuleChange(
+            live_rules, wanted.rules or (), logins, is_ruled=self._is_ruled
+        )
 
     def tighten(self) -> list[WriteStep]:
         """Return what lets fewer visitors pass."""

@@ -36,7 +36,6 @@ from pic.targets.pangolin_api.client.errors import (
     invalid,
     is_passing,
 )
-from pic.targets.pangolin_api.client.lag import Lag
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -47,8 +46,6 @@ from pic.targets.pangolin_api.client.model import (
     LockValue,
     Wanted,
 )
-from pic.targets.pangolin_api.client.readback import Mismatch
-from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.client.steps import Steps, WriteStep
 
 ATTEMPTS = 3
@@ -79,7 +76,7 @@ class ResourceUpdate:
 
     def __init__(
         self,
-        reader: Reader,
+        reader: reading.Reader,
         sleep: Callable[[float], None],
         live: Live,
         wanted: Wanted,
@@ -96,7 +93,7 @@ class ResourceUpdate:
         self._is_blocked = self._is_lock_refused = False
         self._first, self._locks_sent = live, 0
 
-    def run(self, earlier: Lag) -> Lag:
+    def run(self, earlier: lag.Lag) -> lag.Lag:
         """Send what differs, and return how far the proxy lags behind then.
 
         Args:
@@ -121,7 +118,7 @@ class ResourceUpdate:
                 raise
             message = f"{error}. {protected}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
-        return Lag(self._access_pause, self._route_pause)
+        return lag.Lag(self._access_pause, self._route_pause)
 
     def _after_block(self) -> str:
         """Lift the block if a new value of a lock was plainly refused, and say how it is."""
@@ -313,7 +310,7 @@ class ResourceUpdate:
             return self._reader.at(found.host)
         return rows
 
-    def _not_in_force(self, gaps: Sequence[Mismatch]) -> NotInForceError:
+    def _not_in_force(self, gaps: Sequence[readback.Mismatch]) -> NotInForceError:
         fate = "It is not published"
         if self._live.targets:
             is_open = any(gap.opens for gap in gaps)

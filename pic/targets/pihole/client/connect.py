@@ -13,7 +13,6 @@ from pic.model.plan import LiveRecord
 from pic.settings.parse import PiholeApi, Settings
 from pic.targets.pihole.client import answers, hosts_lines
 from pic.targets.pihole.client.dns_local import DnsLocal
-from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient, Trust
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
 from pic.targets.pihole.client.protocol import LocalRecords, invalid
@@ -181,7 +180,7 @@ def read(
 
 @contextlib.contextmanager
 def _v6(
-    client: PiholeClient, secret: str, rules: Rules, timeouts: SessionTimeouts
+    client: PiholeClient, secret: str, rules: hosts_lines.Rules, timeouts: SessionTimeouts
 ) -> Iterator[LocalRecords]:
     with logged_in(client, secret, timeouts) as session:
         yield V6(session, rules)

@@ -13,7 +13,6 @@ from pic.core.json_values import Raw
 from pic.model.plan import LiveRecord
 from pic.snapshot.loose import part
 from pic.targets.pihole.client import answers, hosts_lines, requests
-from pic.targets.pihole.client.hosts_lines import LineChange, Merged, Rules
 from pic.targets.pihole.client.http import PiholeResponse
 from pic.targets.pihole.client.lines import address_of, is_ours, name_of
 from pic.targets.pihole.client.protocol import RecordEdit, invalid
@@ -32,7 +31,7 @@ CNAMES, LINES = "dns.cnameRecords", "misc.dnsmasq_lines"
 class V6:
     """Implements `Hosts` for version 6, within a session that the caller opens and closes."""
 
-    def __init__(self, session: Session, rules: Rules) -> None:
+    def __init__(self, session: Session, rules: hosts_lines.Rules) -> None:
         self._session = session
         self._rules = rules
         self._may_write = False
@@ -201,7 +200,9 @@ def config_value(answer: Raw, *path: str) -> object:
     return part(answer, "config", *path[:-1]).get(path[-1])
 
 
-def _blamed(changes: Sequence[LineChange], answer: PiholeResponse) -> Sequence[LineChange]:
+def _blamed(
+    changes: Sequence[hosts_lines.LineChange], answer: PiholeResponse
+) -> Sequence[hosts_lines.LineChange]:
     """Return the changes that a refusal of a shared line is about: all, if it names no host."""
     complaint = answers.complaint(answer)
     named = [change for change in changes if f'"{change.edit.host}"' in complaint]
@@ -212,7 +213,7 @@ def _refusal(text: str, answer: PiholeResponse) -> PiholeError:
     return invalid(f"Pi-hole refuses {text!r}: {answers.complaint(answer)}")
 
 
-def _overrun(merged: Merged, lost: Sequence[str]) -> Failures:
+def _overrun(merged: hosts_lines.Merged, lost: Sequence[str]) -> Failures:
     """Return an error for each edit that another program has undone every time.
 
     Raises:

@@ -18,7 +18,6 @@ from pic.settings.parse import PiholeApi, Settings
 from pic.targets.base import NOT_CONFIGURED, values
 from pic.targets.base.values import Values, plain, wrapped
 from pic.targets.pihole.client import hosts_lines
-from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.protocol import LocalRecords, RecordEdit
 from pic.targets.pihole.provider import provider_config, resource
 from pic.targets.pihole.provider.batching import Batcher, Owned, Window
@@ -34,7 +33,7 @@ class PiholeProvider(sdk.Provider):
         self._open_session = open_session
         self._window = window
         self._settings = Settings()
-        self._rules = Rules("")
+        self._rules = hosts_lines.Rules("")
         self._batcher: Batcher | None = None
 
     async def get_schema(self, request: sdk.GetSchemaRequest) -> sdk.GetSchemaResponse:
