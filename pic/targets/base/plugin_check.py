@@ -7,6 +7,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
+from typing import IO, cast
 
 from pic.core import process_group
 from pic.report.findings import USAGE, Finding, failed, passed
@@ -50,7 +51,9 @@ def _start_problem(file: Path, context: DoctorContext) -> str:
         )
         with process:
             # The output is empty if the process ends, or if the time is over.
-            readable, _, _ = select.select([process.stdout], [], [], context.seconds)
+            readable, _, _ = select.select(
+                [cast(IO[bytes], process.stdout)], [], [], context.seconds
+            )
             output = os.read(readable[0].fileno(), 64) if readable else b""
             # It has no work to finish, because no request was sent to it.
             process_group.kill(process)
