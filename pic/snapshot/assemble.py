@@ -41,7 +41,8 @@ from pic.snapshot import (
     register,
     unused,
 )
-from pic.snapshot.object_reader import ObjectReader, metadata_of
+from pic.snapshot.loose import group_of, part
+from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 if TYPE_CHECKING:
@@ -106,7 +107,9 @@ def with_namespaces(raw: RawSnapshot, read: "Manifests") -> RawSnapshot:
     bodies = [it.body for it in read.documents if it.body["kind"] == NAMESPACE]
     if not bodies:
         return raw
-    return replace(raw, objects={**raw.objects, NAMESPACE: [it for it in bodies if not _group(it)]})
+    return replace(
+        raw, objects={**raw.objects, NAMESPACE: [it for it in bodies if not group_of(it)]}
+    )
 
 
 def as_live(files: RawSnapshot) -> RawSnapshot:
@@ -218,20 +221,13 @@ def _with_namespace(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:
 def _is_read(body: Raw) -> bool:
     kind = BY_NAME.get(text(body.get("kind")))
     # A file of a namespace does not say whether the cluster is deleting it.
-    return kind not in (None, NAMESPACE_KIND) and kind.is_in(_group(body))
-
-
-def _group(body: Raw) -> str:
-    """Return the API group; the core group, whose apiVersion is `v1`, has an empty name."""
-    group, slash, _ = text(body.get("apiVersion")).rpartition("/")
-    return group if slash else ""
+    return kind not in (None, NAMESPACE_KIND) and kind.is_in(group_of(body))
 
 
 def _is_saved(resource: Raw) -> bool:
-    return bool(metadata_of(resource).get("uid")) and has_stack_label(resource)
+    return bool(part(resource, "metadata").get("uid")) and has_stack_label(resource)
 
 
 def has_stack_label(body: Raw) -> bool:
     """Return whether an object has the label that pic gives to its own."""
-    labels = metadata_of(body).get("labels")
-    return isinstance(labels, Mapping) and names.STACK_LABEL in labels
+    return names.STACK_LABEL in part(body, "metadata", "labels")

@@ -28,31 +28,27 @@ def maps_at(value: object, *path: str) -> Iterator[Raw]:
 
 def maps_in(value: object) -> Iterator[Raw]:
     """Yield each map in a value, at any depth, and once however many aliases name it."""
-    # A stack instead of recursion: the depth comes from the file.
-    waiting, seen = [value], set[int]()
-    while waiting:
-        holder = waiting.pop()
-        if isinstance(holder, dict | list) and id(holder) not in seen:
-            seen.add(id(holder))
-            waiting.extend(holder.values() if isinstance(holder, dict) else holder)
-            if isinstance(holder, dict):
-                yield holder
+    return (it for it in _all_in(value) if isinstance(it, dict))
 
 
 def texts_in(value: object) -> Iterator[str]:
     """Yield each key and each text in a value, at any depth, and once for all its aliases."""
+    return (it for it in _all_in(value) if isinstance(it, str))
+
+
+def _all_in(value: object) -> Iterator[object]:
+    # A stack instead of recursion: the depth comes from the file.
     waiting, seen = [value], set[int]()
     while waiting:
         item = waiting.pop()
         if id(item) in seen:
             continue
         seen.add(id(item))
-        if isinstance(item, str):
-            yield item
-        elif isinstance(item, dict):
-            waiting.extend((*item, *item.values()))
+        if isinstance(item, dict):
+            waiting += (*item, *item.values())
         elif isinstance(item, list):
-            waiting.extend(item)
+            waiting += item
+        yield item
 
 
 def ref_of(body: Raw) -> Ref:

@@ -12,6 +12,7 @@ from pic.model.notices import Misplaced, Ref
 from pic.planning.sources import annotations
 from pic.planning.sources.selection import class_of
 from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
+from pic.snapshot.loose import part
 from pic.snapshot.parse import lists_ports
 
 _Key = tuple[str, str, str]
@@ -30,8 +31,8 @@ _SCALARS = frozenset(
 
 def keys(body: object) -> dict[str, str]:
     """Return the annotations and labels that ask pic for protection, with a value that does."""
-    metadata = _part(body, "metadata")
-    values = {**_part(metadata, "labels"), **_part(metadata, "annotations")}
+    metadata = part(body, "metadata")
+    values = {**part(metadata, "labels"), **part(metadata, "annotations")}
     if not values:
         return {}
     if _ENABLED in values and lists_ports(body):
@@ -55,22 +56,22 @@ def with_stray(source: Ingress, body: Raw) -> Ingress:
 def _stray(body: Raw) -> Iterator[Misplaced]:
     """Yield the protecting keys below a misspelt `annotations`, or at a wrong indentation."""
     for name, proper in _PROPER.items():
-        part = _part(body, name) if name else body
-        if _is_usual(part, proper):
+        holder = part(body, name) if name else body
+        if _is_usual(holder, proper):
             continue
-        for key in _guards(part):
+        for key in _guards(holder):
             yield Misplaced(key[: annotations.MOST_SHOWN], within=name or "the top level")
-        for field, value in part.items():
+        for field, value in holder.items():
             if field not in proper and isinstance(value, _NESTED):
                 place = f"{name}{name and '.'}{field}"[: annotations.MOST_SHOWN]
                 for item in value if isinstance(value, list) else [value]:
-                    for key in _guards(item if isinstance(item, dict) else {}):
+                    for key in _guards(part(item)):
                         yield Misplaced(key[: annotations.MOST_SHOWN], within=place)
 
 
-def _is_usual(part: Raw, proper: Collection[str]) -> bool:
+def _is_usual(holder: Raw, proper: Collection[str]) -> bool:
     """Say quickly whether a part has only the fields of Kubernetes, as nearly all have."""
-    for field, value in part.items():
+    for field, value in holder.items():
         if field not in proper and (field not in _SCALARS or isinstance(value, _NESTED)):
             return False
     return True
@@ -121,11 +122,6 @@ def _used(source: Ingress) -> Iterator[_Key]:
 
 
 def _key(kind: str, body: Raw) -> _Key:
-    metadata = _part(body, "metadata")
+    metadata = part(body, "metadata")
     namespace = text(metadata.get("namespace")) or "default"
     return kind, namespace if BY_NAME[kind].namespaced else "", text(metadata.get("name"))
-
-
-def _part(body: object, name: str) -> Raw:
-    part = body.get(name) if isinstance(body, dict) else None
-    return part if isinstance(part, dict) else {}

@@ -38,7 +38,7 @@ class ObjectReader:
         parsed: list[T] = []
         is_listed = True
         for body in self.objects[kind] if bodies is None else bodies:
-            if metadata_of(body).get("name") == UNLISTED and "spec" not in body:
+            if word(body, "metadata", "name") == UNLISTED and "spec" not in body:
                 is_listed = False
                 self.unreadable.append(_unreadable(kind, body, word(body, "problem")))
                 continue
@@ -64,7 +64,7 @@ class ObjectReader:
 
 
 def _unreadable(kind: str, body: Raw, problem: str) -> Unreadable:
-    metadata = metadata_of(body)
+    metadata = part(body, "metadata")
     namespaced = BY_NAME[kind].namespaced
     namespace = text(metadata.get("namespace")) or "default" if namespaced else ""
     name = text(metadata.get("name"))
@@ -92,9 +92,3 @@ def _legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
     if not hosts or not all(isinstance(it, str) and it for it in hosts):
         return ("",)
     return tuple(dict.fromkeys(map(text, hosts)))
-
-
-def metadata_of(body: Raw) -> Raw:
-    """Return the metadata of an object, or an empty map if it is not a map."""
-    metadata = body.get("metadata")
-    return metadata if isinstance(metadata, Mapping) else {}

@@ -167,7 +167,7 @@ def _owned(entry: object) -> Iterator[str]:
 
 
 def _optional(value: object) -> str | None:
-    return value if value is None or isinstance(value, str) else text(value)
+    return None if value is None else text(value)
 
 
 def _flag(value: object) -> bool | None:

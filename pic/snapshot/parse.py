@@ -15,6 +15,7 @@ from pic.core.json_values import (
     Unquoted,
     integer,
     mapping,
+    maps,
     sequence,
     string_map,
     text,
@@ -296,23 +297,19 @@ def service(body: Raw) -> Service:
         external_name=text(spec.get("externalName")),
         gateway=text(labels.get(GATEWAY_LABEL)),
         addresses=tuple([it for it in addresses if it not in ("", "None")]),
-        foreign=_foreign(metadata.get("annotations")),
+        foreign=_foreign(part(metadata, "annotations")),
         labels={key: text(labels[key]) for key in PROXY_LABELS if key in labels},
     )
 
 
-def _foreign(annotations: object) -> tuple[tuple[str, str], ...]:
-    if not isinstance(annotations, dict):
-        return ()
+def _foreign(annotations: Raw) -> tuple[tuple[str, str], ...]:
     kept = ((text(key), foreign.kept_at_backend(text(key), it)) for key, it in annotations.items())
     return tuple(sorted((key, value) for key, value in kept if value))
 
 
 def lists_ports(body: object) -> bool:
     """Say whether a Service is a source. Few are, so this looks at nothing but keys."""
-    metadata = body.get("metadata") if isinstance(body, dict) else None
-    annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
-    return isinstance(annotations, dict) and any(map(names.is_port_list, annotations))
+    return any(map(names.is_port_list, part(body, "metadata", "annotations")))
 
 
 def port_source(body: Raw) -> Ingress:
@@ -371,14 +368,10 @@ def organization(body: Raw) -> Organization:
     """
     namespace, name = identity(body)
     status = mapping(body.get("status"), "status")
-    domains = [
-        mapping(item, f"status.domains[{at}]")
-        for at, item in enumerate(sequence(status.get("domains"), "status.domains"))
-    ]
     # Domains are compared with normalised hosts, which are in lower case without a trailing dot.
     verified = {
         text(item.get("baseDomain")).lower().removesuffix("."): text(item.get("domainId"))
-        for item in domains
+        for item in maps(status.get("domains"), "status.domains")
         if item.get("verified") is True
     }
     verified.pop("", None)

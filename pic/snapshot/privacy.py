@@ -10,6 +10,7 @@ from pic.core.json_values import Raw
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, NAMESPACE, SERVICE
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.loose import part
 from pic.snapshot.proxies.policies import selected_labels
 
 
@@ -35,21 +36,19 @@ def _service(body: Raw, addresses: Sequence[str]) -> Raw:
     reduced = dict(body)
     if not any(repr(address) in repr(body.get("status")) for address in addresses):
         reduced.pop("status", None)
-    spec = body.get("spec")
+    spec = part(body, "spec")
     # "None" marks a headless Service.
-    if isinstance(spec, dict) and spec.get("clusterIP") not in (None, "None", *addresses):
+    if spec.get("clusterIP") not in (None, "None", *addresses):
         reduced["spec"] = {**spec, "clusterIP": None}
     return reduced
 
 
 def _labelled(body: Raw, keys: Collection[str]) -> Raw:
-    metadata = body.get("metadata")
-    if not isinstance(metadata, dict) or not isinstance(metadata.get("labels"), dict):
+    rest = dict(part(body, "metadata"))
+    written = rest.pop("labels", None)
+    if not isinstance(written, dict):
         return body
-    rest = dict(metadata)
     labels = {
-        key: value
-        for key, value in rest.pop("labels").items()
-        if key in keys or projection.is_read_label(key)
+        key: value for key, value in written.items() if key in keys or projection.is_read_label(key)
     }
     return {**body, "metadata": {**rest, "labels": labels} if labels else rest}

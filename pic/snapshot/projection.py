@@ -14,15 +14,14 @@ from collections.abc import Callable, Iterable, Mapping
 
 from pic.core.json_values import Raw, text
 from pic.model import access, names
-from pic.model import plan as model
+from pic.model.plan import FIELD_MANAGER, KUBECTL
 from pic.model.proxies import coarse_ranges
 from pic.planning.dns import requests
-from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign import foreign_annotations as foreign
 from pic.settings import kinds
 from pic.snapshot import misplaced, parse, unused
-from pic.snapshot.loose import part
+from pic.snapshot.loose import part, word
 
 Projection = Callable[[object], object]
 ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
@@ -116,9 +115,11 @@ def _texts(keys: Iterable[str], kept: Callable[[str, object], object] | None = N
         if not isinstance(value, dict):
             return _emptied(value)
         texts = {key: _scalar(value[key]) for key in sorted(with_value & value.keys())}
-        others = sorted(value.keys() - with_value) if kept else ()
-        rest = {key: kept(key, value[key]) for key in others} if kept else {}
-        return {**texts, **{key: it for key, it in rest.items() if it is not None}}
+        if kept:
+            for key in sorted(value.keys() - with_value):
+                if (rest := kept(key, value[key])) is not None:
+                    texts[key] = rest
+        return texts
 
     return project
 
@@ -172,9 +173,7 @@ def _with_misplaced(inner: Projection) -> Projection:
         }
         if guards and isinstance(projected, dict):
             metadata = projected["metadata"]
-            kept = metadata.get("annotations")
-            others = kept if isinstance(kept, dict) else {}
-            metadata["annotations"] = {**others, **guards}
+            metadata["annotations"] = {**part(metadata, "annotations"), **guards}
         return projected
 
     return project
@@ -182,19 +181,13 @@ def _with_misplaced(inner: Projection) -> Projection:
 
 def _keys(inner: Projection) -> Projection:
     """Return a projection of maps that keeps every key, and projects each value."""
-
-    # Sorted, so that equal objects give equal lines in whatever order the API server sent the keys.
-    def project(value: object) -> object:
-        if not isinstance(value, dict):
-            return _emptied(value)
-        return {key: inner(value[key]) for key in sorted(value)}
-
-    return project
+    return _with_others({}, inner)
 
 
 def _with_others(fields: Mapping[str, Projection], other: Projection = bool) -> Projection:
     """Return a projection of maps that keeps of other fields, by default, whether they are set."""
 
+    # Sorted, so that equal objects give equal lines in whatever order the API server sent the keys.
     def project(value: object) -> object:
         if not isinstance(value, dict):
             return _emptied(value)
@@ -210,8 +203,8 @@ def _header(value: object) -> object:
 
 def _manager(value: object) -> object:
     """Keep the spec fields of pic and of kubectl, two levels deep; of others only the name."""
-    name = value.get("manager") if isinstance(value, dict) else None
-    kept = isinstance(name, str) and (name == model.FIELD_MANAGER or name.startswith(model.KUBECTL))
+    name = word(value, "manager")
+    kept = name == FIELD_MANAGER or name.startswith(KUBECTL)
     return _KEPT_MANAGER(value) if kept else _OTHER_MANAGER(value)
 
 
@@ -242,10 +235,10 @@ _INGRESS_ANNOTATIONS = (
     annotations.CANARY,
     *(f"{annotations.PREFIX}{name}" for name in annotations.NAMES),
     *annotations.NAMES,  # their authors may have forgotten the prefix
-    *(f"{dns_requests.PREFIX}{name}" for name in ("register", "hosts", "target-ip")),
+    *(f"{requests.PREFIX}{name}" for name in ("register", "hosts", "target-ip")),
     # pic writes it: the watcher needs it to tell whose a record without a marker is, and to see
     # when the annotation is lost.
-    dns_requests.MANAGED_HOSTS,
+    requests.MANAGED_HOSTS,
 )
 _BACKEND = _map(
     {

@@ -6,7 +6,7 @@ that the branch deletes are missing.
 
 import os
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -284,7 +284,7 @@ class _Unfilled:
     """An object of the files with a variable that has no value."""
 
     kind: str
-    body: Mapping[str, object]
+    body: Raw
     variable: str
     is_live: bool
 
@@ -326,7 +326,7 @@ def _refuse_changed(
             raise ManifestError(where, unfilled_problem(it.variable, it.kind))
 
 
-def is_foreign(kind: str, body: Mapping[str, object], settings: Settings) -> bool:
+def is_foreign(kind: str, body: Raw, settings: Settings) -> bool:
     """Say whether an object is for another class or Gateway, whatever its variables are."""
     if kind == HTTP_ROUTE:
         parents = [*maps_at(body, "spec", "parentRefs")]

@@ -15,6 +15,7 @@ from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
+from pic.core.json_values import Raw
 from pic.core.json_values import text as as_text
 from pic.model.files import (
     FILE,
@@ -42,12 +43,11 @@ from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import DocumentCache, ParsedDocument, TextError, documents
-from pic.snapshot.loose import part, ref_of, word
+from pic.snapshot.loose import group_of, part, ref_of, word
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
 DEFAULT_NAMESPACE = "default"
-_Raw = Mapping[str, object]
 _KINDS = {kind.name: kind for kind in KINDS}
 EVERY_KIND = tuple(_KINDS)
 _INGRESS = _KINDS[INGRESS]
@@ -133,7 +133,7 @@ class Document:
     """
 
     where: str
-    body: Mapping[str, object]
+    body: Raw
 
 
 @frozen
@@ -337,7 +337,7 @@ def _entries(
 ) -> Iterator[FileEntry]:
     for file in files:
         place = places.of(file.where)[1]
-        objects = [it for it in file.objects if _group(it.body) != _OF_KUSTOMIZE]
+        objects = [it for it in file.objects if group_of(it.body) != _OF_KUSTOMIZE]
         for it in objects:
             yield FileEntry(
                 _name_of(it, options), place, _without_origin(it.body), _role(it, options, place)
@@ -377,12 +377,12 @@ def _unused(
             yield said
 
 
-def _annotated(bodies: Iterable[_Raw]) -> dict[Ref, _Raw]:
+def _annotated(bodies: Iterable[Raw]) -> dict[Ref, Raw]:
     known = filter(_kind, bodies)
     return {ref_of(it): it for it in known if it["kind"] in _OPEN_ALONE or unused.our_keys(it)}
 
 
-def _secrets(bodies: Iterable[_Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:
+def _secrets(bodies: Iterable[Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:
     """Yield the name of each Secret, and whether it has pic's label. No value is looked at."""
     for body in bodies:
         if body["kind"] in _SECRETS:
@@ -393,10 +393,9 @@ def _secrets(bodies: Iterable[_Raw], default: str) -> Iterator[tuple[tuple[str, 
             yield (about.namespace or default, name), is_labelled if is_plain else None
 
 
-def _created_namespace(body: Mapping[str, object]) -> str:
-    metadata = body.get("metadata")
+def _created_namespace(body: Raw) -> str:
     is_namespace = (body.get("apiVersion"), body.get("kind")) == ("v1", "Namespace")
-    return str(metadata.get("name") or "") if is_namespace and isinstance(metadata, Mapping) else ""
+    return str(part(body, "metadata").get("name") or "") if is_namespace else ""
 
 
 def _is_wanted(document: Document, options: FileOptions) -> bool:
@@ -412,7 +411,7 @@ def _has_source(kind: Kind, options: FileOptions) -> bool:
 
 def _is_of_flux(document: Document) -> bool:
     # Flux has a kind of the same name, and many repositories keep it in a file of the same name.
-    return _group(document.body) == OF_FLUX
+    return group_of(document.body) == OF_FLUX
 
 
 def _renderer(options: FileOptions) -> Renderer | None:
@@ -483,18 +482,14 @@ def _objects(document: ParsedDocument, source: str, misspelt: list[Misspelt]) ->
         )
 
 
-def _is_object(body: object) -> TypeGuard[_Raw]:
+def _is_object(body: object) -> TypeGuard[Raw]:
     """Return whether kubectl may apply a body. Without validation, a list needs no version."""
-    if not isinstance(body, dict) or not _has_text(body, "kind"):
+    if not isinstance(body, dict) or not word(body, "kind"):
         return False
-    return _has_text(body, "apiVersion") or _items(body) is not None
+    return bool(word(body, "apiVersion")) or _items(body) is not None
 
 
-def _has_text(body: _Raw, key: str) -> bool:
-    return isinstance(body.get(key), str) and bool(body[key])
-
-
-def _items(body: _Raw) -> Sequence[object] | None:
+def _items(body: Raw) -> Sequence[object] | None:
     """Return the items of a list of objects, or None if the body is not a list.
 
     kubectl applies the items of every object that has some, such as a ConfigMap, and not the object
@@ -508,7 +503,7 @@ def _items(body: _Raw) -> Sequence[object] | None:
     return items if isinstance(items, list) else None
 
 
-def _completed(item: _Raw, inside: _Raw) -> _Raw:
+def _completed(item: Raw, inside: Raw) -> Raw:
     """Return an item with kind and apiVersion, which lists such as IngressList leave out."""
     kind = str(inside["kind"]).removesuffix("List")
     if not kind:
@@ -530,8 +525,7 @@ def _placed(document: Document, options: FileOptions) -> Document:
     """Return an object of a kind that pic reads with its namespace."""
     if not _lacks_namespace(document):
         return document
-    metadata = document.body["metadata"]
-    fields: _Raw = metadata if isinstance(metadata, dict) else {}
+    fields = part(document.body, "metadata")
     if not (options.namespace or options.guess):
         problem = f"{document.body['kind']} {as_text(fields.get('name'))} has no namespace"
         raise ManifestError(document.where, f"{problem}; {NAMESPACE_HINT}")
@@ -539,25 +533,16 @@ def _placed(document: Document, options: FileOptions) -> Document:
     return replace(document, body={**document.body, "metadata": placed})
 
 
-def _kind(body: _Raw) -> Kind | None:
+def _kind(body: Raw) -> Kind | None:
     """Return the kind that pic reads, whatever the version, or None for another kind."""
     kind = _KINDS.get(str(body["kind"]))
-    return kind if kind and kind.is_in(_group(body)) else None
+    return kind if kind and kind.is_in(group_of(body)) else None
 
 
-def _group(body: _Raw) -> str:
-    return str(body["apiVersion"]).rpartition("/")[0]
-
-
-def class_of(body: _Raw) -> str:
+def class_of(body: Raw) -> str:
     """Return the class of an Ingress, which may be malformed; an empty string if it has none."""
-    spec, metadata = _map(body.get("spec")), _map(body.get("metadata"))
-    legacy = _map(metadata.get("annotations")).get(LEGACY_CLASS)
-    return as_text(spec.get("ingressClassName")) or as_text(legacy)
-
-
-def _map(value: object) -> _Raw:
-    return value if isinstance(value, dict) else {}
+    legacy = part(body, "metadata", "annotations").get(LEGACY_CLASS)
+    return as_text(part(body, "spec").get("ingressClassName")) or as_text(legacy)
 
 
 def _distinct(
@@ -581,7 +566,7 @@ def _distinct(
             files.refuse(ManifestError(document.where, _twice(identity, document, first)), digest)
 
 
-def _without_origin(body: _Raw) -> _Raw:
+def _without_origin(body: Raw) -> Raw:
     """Return an object without the labels that name its Flux Kustomization or its version."""
     metadata = part(body, "metadata")
     labels = {key: it for key, it in part(metadata, "labels").items() if key not in _OF_ORIGIN}
@@ -590,7 +575,7 @@ def _without_origin(body: _Raw) -> _Raw:
     return {**body, "metadata": {**metadata, "labels": labels}}
 
 
-def _as_json(body: _Raw) -> str:
+def _as_json(body: Raw) -> str:
     # In Python, True equals 1.
     return json.dumps(body, sort_keys=True)
 
@@ -607,19 +592,17 @@ def _twice(identity: tuple[str, str, str] | None, document: Document, first: Doc
     )
 
 
-def _identity(body: _Raw) -> tuple[str, str, str] | None:
+def _identity(body: Raw) -> tuple[str, str, str] | None:
     """Return kind, namespace and name; None if pic does not read the kind, or if it has no name.
 
     The version does not count, and the API groups of a kind that pic reads count as one: an Ingress
     is the same object in extensions/v1beta1 and in networking.k8s.io/v1.
     """
-    metadata, kind = body.get("metadata"), _kind(body)
-    if kind is None or not isinstance(metadata, dict):
+    kind, name = _kind(body), word(body, "metadata", "name")
+    namespace = part(body, "metadata").get("namespace") or DEFAULT_NAMESPACE
+    if kind is None or not name or not isinstance(namespace, str):
         return None
-    name, namespace = metadata.get("name"), metadata.get("namespace") or DEFAULT_NAMESPACE
-    if not isinstance(name, str) or not name or not isinstance(namespace, str):
-        return None
-    if _group(body) in kind.groups[1:]:
+    if group_of(body) in kind.groups[1:]:
         return f"{kind.name}.{kind.twin_group}", namespace, name
     return kind.name, namespace if kind.namespaced else "", name
 

@@ -2,9 +2,9 @@
 
 import difflib
 import unicodedata
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
-from pic.core.json_values import text
+from pic.core.json_values import Raw, text
 from pic.model.files import Misspelt
 from pic.planning.sources.look_alikes import is_one_edit
 from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, KINDS, SERVICE
@@ -24,23 +24,23 @@ def near_misses(body: object, where: str) -> Iterator[Misspelt]:
     lowered = {key.lower(): value for key, value in body.items()}
     written = text(lowered.get("kind"))
     metadata = lowered.get("metadata")
-    kind = written if written in _SOURCES else _near_kind(written, lowered.get("spec"))
+    kind = written if written in _SOURCES else _near_kind(written, part(lowered, "spec"))
     kind = kind or (_other_kind(written, lowered) if isinstance(metadata, dict) else "")
     if not kind:
         return
-    fields = metadata if isinstance(metadata, dict) else {}
+    fields = part(metadata)
     for problem in _problems(body, fields, kind):
         place = text(fields.get("namespace"))[:_LONGEST], text(fields.get("name"))[:_LONGEST]
         yield Misspelt(kind, *place, problem, where)
 
 
-def _near_kind(written: str, spec: object) -> str:
+def _near_kind(written: str, spec: Raw) -> str:
     # Without rules it is another kind, such as IngressClass or IngressRoute.
-    rules = spec.get("rules") if isinstance(spec, dict) else None
-    if not isinstance(spec, dict) or not isinstance(rules, list) or written in BY_NAME:
+    rules = spec.get("rules")
+    if not isinstance(rules, list) or written in BY_NAME:
         return ""
     if not written:
-        has_paths = any(isinstance(rule, dict) and "http" in rule for rule in rules)
+        has_paths = any("http" in part(rule) for rule in rules)
         return HTTP_ROUTE if "parentRefs" in spec else INGRESS if has_paths else ""
     names = {kind.lower(): kind for kind in _SOURCES}
     plain = unicodedata.normalize("NFKC", written[:_LONGEST]).lower()
@@ -48,7 +48,7 @@ def _near_kind(written: str, spec: object) -> str:
     return names[near[0]] if near else ""
 
 
-def _other_kind(written: str, body: Mapping[str, object]) -> str:
+def _other_kind(written: str, body: Raw) -> str:
     """Return the kind that pic reads and that an object seems to mean, whatever its spec has."""
     word = written.strip().lower()
     near = [it.name for it in KINDS if is_one_edit(word, it.name.lower()) or word == it.plural]
@@ -62,9 +62,7 @@ def _other_kind(written: str, body: Mapping[str, object]) -> str:
     return near[0] if is_slip or any(speaks) else ""
 
 
-def _problems(
-    body: Mapping[str, object], metadata: Mapping[str, object], kind: str
-) -> Iterator[str]:
+def _problems(body: Raw, metadata: Raw, kind: str) -> Iterator[str]:
     version = text(body.get("apiVersion"))
     group = version.rpartition("/")[0]
     if body.get("kind") != kind:
@@ -78,13 +76,12 @@ def _problems(
     yield from _keys(body, metadata)
 
 
-def _keys(body: Mapping[str, object], metadata: Mapping[str, object]) -> Iterator[str]:
+def _keys(body: Raw, metadata: Raw) -> Iterator[str]:
     for key in sorted(metadata.keys() - {*_METADATA, "name", "labels"}):
         if near := difflib.get_close_matches(key[:_LONGEST].lower(), _METADATA, 1, _CLOSE):
             yield f"pic does not read metadata.{key[:_LONGEST]}: write {near[0]}"
         elif "/" in key:
             yield f"pic does not read {key[:_LONGEST]} here: indent it below annotations"
-    spec = body.get("spec")
-    for key in (*body, *(spec if isinstance(spec, dict) else ())):
+    for key in (*body, *part(body, "spec")):
         if key.lower().startswith("annotation"):
             yield f"pic does not read {key[:_LONGEST]} here: it belongs in metadata.annotations"

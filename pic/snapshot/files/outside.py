@@ -14,6 +14,7 @@ from pic.settings.kinds import RESOURCE
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot, has_stack_label
 from pic.snapshot.files import overlay
+from pic.snapshot.loose import part
 
 OVERWRITES = "pic or another stack created the live object"
 PRETENDS = "it has the labels of pic"
@@ -65,8 +66,7 @@ def _removed(live: _Bodies, new: _Bodies, old: _Bodies) -> Iterator[OutsideExpos
 def _exposure(
     change: OutsideChange, body: Raw, before: Raw | None, live: Raw | None
 ) -> OutsideExposure:
-    metadata = body.get("metadata")
-    fields: Raw = metadata if isinstance(metadata, Mapping) else {}
+    fields = part(body, "metadata")
     resource, problem = _parsed(body)
     return OutsideExposure(
         change,

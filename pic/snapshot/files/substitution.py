@@ -11,9 +11,11 @@ from functools import lru_cache
 from typing import Any
 
 from pic.core.errors import ManifestError
+from pic.core.json_values import Raw
 from pic.model.names import LONGEST_NAME
 from pic.snapshot.files.bounded_reading import MIB
 from pic.snapshot.files.yaml_reader import parse_scalar
+from pic.snapshot.loose import part, word
 
 NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 MOST_FILLED = 32 * MIB  # characters
@@ -45,18 +47,19 @@ class Substitution:
         own = {name: _VARIABLE.sub(self._replace, value) for name, value in inline.items()}
         self._values = {**own, **self._given}
 
-    def fill(self, body: Mapping[str, object], where: str) -> list[str]:
+    def fill(self, body: Raw, where: str) -> list[str]:
         """Fill in the texts of an object, in place; return the annotations that lose their quotes.
 
         Raises:
             ManifestError: The values make the objects too large.
         """
-        if _is_disabled(body):
+        if any(
+            word(body, "metadata", it, _SWITCH) == "disabled" for it in ("labels", "annotations")
+        ):
             return []
         self._where = where
         unquoted: list[str] = []
-        metadata = body.get("metadata")
-        annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
+        annotations = part(body, "metadata").get("annotations")
         for holder, key, text, section in list(texts(body)):
             filled = _VARIABLE.sub(self._replace, text)
             if filled == text:
@@ -93,13 +96,7 @@ class Substitution:
         return match[0] if value is None else value
 
 
-def _is_disabled(body: Mapping[str, object]) -> bool:
-    metadata = body.get("metadata")
-    maps = map(metadata.get, ("labels", "annotations")) if isinstance(metadata, dict) else ()
-    return any(isinstance(it, dict) and it.get(_SWITCH) == "disabled" for it in maps)
-
-
-def texts(body: Mapping[str, object]) -> Iterator[tuple[Any, object, str, object]]:
+def texts(body: Raw) -> Iterator[tuple[Any, object, str, object]]:
     """Yield each text with a `$`: its map or list, its key there, itself, and its top-level key."""
     # A stack instead of recursion: the depth comes from the file.
     waiting: list[tuple[Any, object]] = [(body, None)]
@@ -121,8 +118,8 @@ def _expanded(value: str | None, operation: str) -> str | None:
     # An argument with a variable that has no value is not known either.
     if value is None or "${" in operation:
         return None
-    if part := _SLICE.fullmatch(operation):
-        return value[int(part[1]) :][: int(part[2]) if part[2] else None]
+    if span := _SLICE.fullmatch(operation):
+        return value[int(span[1]) :][: int(span[2]) if span[2] else None]
     if change := _REPLACE.fullmatch(operation):
         old, new = (_ESCAPE.sub(r"\1\2", text) for text in (change[2], change[3]))
         return _replaced(value, change[1], old, new)

@@ -3,7 +3,7 @@
 import base64
 import re
 import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from pic.core.errors import ManifestError, SettingsError
@@ -11,6 +11,7 @@ from pic.snapshot.files import encodings, manifests
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 from pic.snapshot.files.manifest_files import STDIN, STDIN_NAME
 from pic.snapshot.files.substitution import NAME
+from pic.snapshot.loose import part
 
 LARGEST = MIB
 _ASSIGNMENT = re.compile(rf"(?:export\s+)?({NAME.pattern})\s*=\s*(.*)", re.ASCII)
@@ -103,8 +104,6 @@ def _decoded(value: str, where: str) -> str:
 
 
 def _pairs(value: object, *path: str) -> Iterator[tuple[str, str]]:
-    for key in path:
-        value = value.get(key) if isinstance(value, Mapping) else None
-    for name, item in value.items() if isinstance(value, Mapping) else ():
+    for name, item in part(value, *path).items():
         if isinstance(item, str | int):
             yield name, str(item).lower() if isinstance(item, bool) else str(item)
