@@ -15,7 +15,7 @@ from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, TargetError
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw
 from pic.core.remedies import Deploy
 from pic.model import access, names
 from pic.model.access import NO_ACCESS, Access
@@ -30,6 +30,8 @@ from pic.run.run_context import RunContext, list_published
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
+from pic.snapshot.loose import part
+from pic.snapshot.register import labelled
 
 NOT_FOUND = 404
 
@@ -288,7 +290,7 @@ def _store(context: RunContext, failed: Mapping[str, str], writes: Writes) -> No
     if failed or writes != NO_WRITES:
         body = failures.config_map(name, label, failed, writes)
         owned = {
-            **mapping(body["metadata"], "metadata"),
+            **part(body, "metadata"),
             "ownerReferences": [*_owner_references(context)],
         }
         body = {**body, "metadata": owned}
@@ -307,13 +309,11 @@ def _owner_references(context: RunContext) -> Iterator[Raw]:
     Kubernetes deletes the record with the last of them, also after a `pulumi destroy` that runs
     no program. The ConfigMaps are read again, because this run may have created them.
     """
-    for body in listing.read_register(context.transport, context.settings).get(CONFIG_MAP, ()):
-        metadata = mapping(body.get("metadata"), "metadata")
-        labels = mapping(metadata.get("labels"), "labels")
-        is_ours = labels.get(names.STACK_LABEL) == context.config.label
+    config_maps = listing.read_register(context.transport, context.settings).get(CONFIG_MAP, ())
+    for stack, bucket, body in labelled(config_maps):
         # The record of writes has the labels of a bucket too, and must not own itself.
-        if is_ours and labels.get(names.BUCKET_LABEL) != failures.BUCKET:
-            identity = {key: metadata.get(key) for key in ("name", "uid")}
+        if stack == context.config.label and bucket != failures.BUCKET:
+            identity = {key: part(body, "metadata").get(key) for key in ("name", "uid")}
             yield {"apiVersion": "v1", "kind": CONFIG_MAP, **identity}
 
 

@@ -10,12 +10,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, string_map
 from pic.model import access, names
 from pic.model.access import NO_ACCESS
 from pic.model.bucket_data import encoded
 from pic.model.resource_id import ResourceId
 from pic.model.writes import NO_WRITES, Writes, only_empty
+from pic.snapshot.register import data_of, decoded, labelled
 
 BUCKET = "failed"
 _KEY, _WRITES = "failures", "writes"
@@ -27,33 +28,28 @@ MOST_HOST_BYTES, MOST_LOCKED = 150_000, 10_000
 def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
     """Return why changes failed, by the label of the stack and by host or record."""
     found: dict[str, dict[str, str]] = {}
-    for stack, body in _labelled(config_maps):
+    for stack, body in _records(config_maps):
         noted = found.setdefault(stack, {})
         # After an edit by hand, the next deployment writes it again.
         with contextlib.suppress(MalformedError, ValueError):
-            content = json.loads(text(mapping(body.get("data"), "data").get(_KEY)))
-            noted.update((name, text(why)) for name, why in mapping(content, _KEY).items())
+            noted.update(string_map(decoded(data_of(body).get(_KEY)), _KEY))
     return found
 
 
 def read_writes(config_maps: Iterable[Raw]) -> dict[str, Writes]:
     """Return the record of writes of each stack that has one, by its label."""
     found = {}
-    for stack, body in _labelled(config_maps):
+    for stack, body in _records(config_maps):
         try:
-            content = text(mapping(body.get("data"), "data").get(_WRITES)) or "{}"
-            found[stack] = _writes(mapping(json.loads(content), _WRITES))
+            found[stack] = _writes(decoded(data_of(body).get(_WRITES)))
         except (MalformedError, ValueError):
             # It may have named any host.
             found[stack] = Writes(is_all=True)
     return found
 
 
-def _labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
-    for body in config_maps:
-        labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
-        if labels.get(names.BUCKET_LABEL) == BUCKET:
-            yield text(labels.get(names.STACK_LABEL)), body
+def _records(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
+    return ((stack, body) for stack, bucket, body in labelled(config_maps) if bucket == BUCKET)
 
 
 def _writes(content: Raw) -> Writes:

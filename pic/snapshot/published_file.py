@@ -4,17 +4,27 @@ A file holds the resources that pic made, and those of others whose host a rule 
 Of a password, a PIN or a basic login it says only that there is one.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from typing import TypeVar
 
 from pic.core.errors import PangolinError
-from pic.core.json_values import Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model.access import LOCKS
 from pic.model.plan import PANGOLIN_API, Unanswered
-from pic.model.published import Members, PublicResource, PublicTarget, Published, Role, User
+from pic.model.published import (
+    BaseDomain,
+    Members,
+    PublicResource,
+    PublicTarget,
+    Published,
+    Role,
+    Site,
+    User,
+)
 from pic.model.resource_id import ResourceId
-from pic.snapshot import organisation
 from pic.snapshot.assemble import RawSnapshot
 
+T = TypeVar("T")
 _MARK = "pic-"  # how the niceId of a resource begins that a stack of pic made
 
 
@@ -39,8 +49,12 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         "silent": silent,
         "url": published.url,
         "org": published.org,
-        "sites": organisation.sites(published.sites),
-        "domains": organisation.domains(published.domains),
+        # Other sites keep the row that earlier releases wrote, so an upgrade does not rewrite it.
+        "sites": [
+            [it.id, it.nice_id, it.name, it.online, it.checks, *[True] * it.wireguard]
+            for it in published.sites
+        ],
+        "domains": [[it.id, it.base, it.verified, it.exact] for it in published.domains],
         "resources": [_resource(row) for row in sorted(rows, key=lambda it: (it.host, it.id))],
         **(_members(published.members) if published.members else {}),
         **({"privateUnread": published.private_unread} if published.private_asked else {}),
@@ -97,9 +111,9 @@ def _published(body: Raw) -> Published:
     return Published(
         text(body.get("url")),
         text(body.get("org")),
-        organisation.read_sites(body),
-        organisation.read_domains(body),
-        tuple(map(_read_resource, organisation.list_of(body, "resources"))),
+        _rows(body, "sites", _site),
+        _rows(body, "domains", _domain),
+        tuple(map(_read_resource, sequence(body.get("resources"), "resources"))),
         members=_read_members(body) if "roles" in body else None,
         private_asked="privateUnread" in body,
         private_unread=text(body.get("privateUnread")),
@@ -111,15 +125,39 @@ def _published(body: Raw) -> Published:
 
 
 def _read_members(body: Raw) -> Members:
-    roles = organisation.rows_of(body, "roles", _role)
-    users = organisation.rows_of(body, "users", _user)
     unread = mapping(body.get("unread"), "unread")
     parts = {part: text(unread[part]) for part in ("roles", "users") if part in unread}
-    return Members(tuple(roles), tuple(users), parts)
+    return Members(_rows(body, "roles", _role), _rows(body, "users", _user), parts)
+
+
+def _rows(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
+    """Return what each row of a list is made into."""
+    try:
+        return tuple(make(sequence(it, name)) for it in sequence(body.get(name), name))
+    except IndexError as error:
+        raise MalformedError(f"{name} has a row that is too short") from error
+
+
+def _number(value: object) -> int:
+    found = integer(value)
+    if found is None:
+        raise MalformedError("an id is not a number")
+    return found
+
+
+def _site(row: Sequence[object]) -> Site:
+    # A file of an earlier version does not say whether the site checks health.
+    checks = len(row) < 5 or row[4] is True
+    wireguard = len(row) > 5 and row[5] is True
+    return Site(_number(row[0]), text(row[1]), text(row[2]), row[3] is True, checks, wireguard)
+
+
+def _domain(row: Sequence[object]) -> BaseDomain:
+    return BaseDomain(text(row[0]), text(row[1]), row[2] is True, exact=row[3] is True)
 
 
 def _role(row: Sequence[object]) -> Role:
-    return Role(organisation.number(row[0]), text(row[1]), organisation.flag(row[2]))
+    return Role(_number(row[0]), text(row[1]), row[2] is True)
 
 
 def _user(row: Sequence[object]) -> User:
@@ -129,13 +167,13 @@ def _user(row: Sequence[object]) -> User:
 def _read_resource(value: object) -> PublicResource:
     body = mapping(value, "resource")
     return PublicResource(
-        ResourceId(organisation.number(body.get("id"))),
+        ResourceId(_number(body.get("id"))),
         text(body.get("niceId")),
         text(body.get("name")),
         text(body.get("host")),
-        organisation.flag(body.get("enabled")),
+        body.get("enabled") is True,
         _known(body.get("sso")),
-        tuple(organisation.rows_of(body, "targets", _target)),
+        _rows(body, "targets", _target),
         _known(body.get("whitelist", False)),
         locks=frozenset(it for it in LOCKS if it in sequence(body.get("locks"), "locks")),
         http=body.get("http") is not False,
@@ -150,5 +188,5 @@ def _known(value: object) -> bool | None:
 
 def _target(row: Sequence[object]) -> PublicTarget:
     ip, health = text(row[0]), text(row[4])
-    ids = (organisation.number(row[1]), organisation.number(row[2]))
-    return PublicTarget(ip, *ids, organisation.flag(row[3]), health)
+    ids = (_number(row[1]), _number(row[2]))
+    return PublicTarget(ip, *ids, row[3] is True, health)

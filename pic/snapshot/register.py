@@ -28,10 +28,11 @@ from pic.model.register import (
     RegisterStatus,
     bucket_of,
 )
-from pic.snapshot import organisation
 
 T = TypeVar("T")
 KNOWN = "_organisation"
+# The keys of what the register says of an organisation, each with its attribute of `Known`.
+_OF_KNOWN = {"url": "url", "org": "org", "stack": "stack_id", "word": "word", "read": "read"}
 _FAMILIES = tuple(map(str, Family))
 
 
@@ -44,13 +45,15 @@ def read(config_maps: Iterable[Raw], lazy: Collection[str] = ()) -> dict[str, Re
     """
     registers: dict[str, Register] = {}
     undecoded: dict[str, dict[str, Raw]] = {}
-    for stack, digit, body in _labelled(config_maps):
+    for stack, digit, body in labelled(config_maps):
+        if not stack:
+            continue
         register = registers.get(stack, Register(RegisterStatus.READ))
         if digit == ORGANISATION:
             registers[stack] = _with_known(register, body)
         elif digit in tuple(BUCKETS) and stack in lazy:
             registers[stack] = register
-            undecoded.setdefault(stack, {})[digit] = mapping(body.get("data"), "data")
+            undecoded.setdefault(stack, {})[digit] = data_of(body)
         elif digit in tuple(BUCKETS):
             registers[stack] = _with_bucket(register, digit, body)
     return registers | {it: _Undecoded(undecoded[it]).added_to(registers[it]) for it in undecoded}
@@ -62,11 +65,11 @@ def whole(config_maps: Iterable[Raw], cluster_id: str) -> dict[str, str]:
     An empty bucket is not written, so nothing tells a small register from one that has lost a part.
     """
     heads: dict[str, list[tuple[str, str]]] = {}
-    for stack, digit, body in _labelled(config_maps):
-        if digit in tuple(BUCKETS):
+    for stack, digit, body in labelled(config_maps):
+        if stack and digit in tuple(BUCKETS):
             bucket = Bucket()
             with suppress(MalformedError, ValueError):
-                bucket = _bucket(_decoded(mapping(body.get("data"), "data").get(HEAD)))
+                bucket = _bucket(decoded(data_of(body).get(HEAD)))
             stack_id = bucket.stack_id if bucket.cluster_id in ("", cluster_id) else ""
             heads.setdefault(stack, []).append((digit, stack_id))
     return {
@@ -80,26 +83,26 @@ def exposed(config_maps: Iterable[Raw], stacks: Collection[str]) -> int:
     """Count the hosts of some stacks that have a tunnel and are not gone."""
     return sum(
         _is_exposed(value)
-        for stack, digit, body in _labelled(config_maps)
+        for stack, digit, body in labelled(config_maps)
         if stack in stacks and digit in tuple(BUCKETS)
-        for key, value in mapping(body.get("data"), "data").items()
+        for key, value in data_of(body).items()
         if key != HEAD
     )
 
 
 def _is_exposed(value: object) -> bool:
     try:
-        entry = _decoded(value)
+        entry = decoded(value)
     except (MalformedError, ValueError):
         return False
     return bool(entry.get("tunnel")) and not entry.get("gone")
 
 
-def _labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, str, Raw]]:
+def labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, str, Raw]]:
+    """Yield the stack, the bucket and the body of each ConfigMap. A missing label is empty."""
     for body in config_maps:
         labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
-        if stack := text(labels.get(names.STACK_LABEL)):
-            yield stack, text(labels.get(names.BUCKET_LABEL)), body
+        yield text(labels.get(names.STACK_LABEL)), text(labels.get(names.BUCKET_LABEL)), body
 
 
 class _Entries(Mapping[str, T]):
@@ -132,7 +135,7 @@ class _Undecoded:
 
     def __init__(self, buckets: Mapping[str, Raw]) -> None:
         self._buckets = buckets
-        self._heads = {digit: _decoded(data.get(HEAD)) for digit, data in buckets.items()}
+        self._heads = {digit: decoded(data.get(HEAD)) for digit, data in buckets.items()}
         self._packed: dict[str, Raw] = {}
 
     def added_to(self, register: Register) -> Register:
@@ -151,7 +154,7 @@ class _Undecoded:
         return {bucket_data.host_of(key) if "_" in key else key: key for key in keys}
 
     def _value(self, host: str) -> Raw:
-        return _decoded(self._buckets[bucket_of(host)].get(self._keys[host]))
+        return decoded(self._buckets[bucket_of(host)].get(self._keys[host]))
 
     def _host(self, host: str) -> HostEntry | None:
         if host not in self._keys:
@@ -176,14 +179,15 @@ class _Undecoded:
 
 def organisations(config_maps: Iterable[Raw]) -> tuple[Known, ...]:
     """Return what the registers of all stacks say of organisations; arguments as in `read`."""
-    bodies = (body for _, digit, body in _labelled(config_maps) if digit == ORGANISATION)
+    bodies = (body for _, digit, body in labelled(config_maps) if digit == ORGANISATION)
     return tuple(filter(None, (register.known for register in read(bodies).values())))
 
 
 def _with_known(register: Register, body: Raw) -> Register:
     try:
-        data = mapping(body.get("data"), "data")
-        return replace(register, known=organisation.read_known(_decoded(data.get(KNOWN))))
+        content = decoded(data_of(body).get(KNOWN))
+        known = Known(**{name: text(content.get(key)) for key, name in _OF_KNOWN.items()})
+        return replace(register, known=known)
     except (MalformedError, ValueError):
         # As in _with_bucket: the next run asks Pangolin for everything, and writes it again.
         return replace(register, unreadable=(*register.unreadable, ORGANISATION))
@@ -191,12 +195,12 @@ def _with_known(register: Register, body: Raw) -> Register:
 
 def _with_bucket(register: Register, digit: str, body: Raw) -> Register:
     try:
-        data = mapping(body.get("data"), "data")
-        head = _decoded(data.get(HEAD))
+        data = data_of(body)
+        head = decoded(data.get(HEAD))
         bucket, packed = _bucket(head), bucket_data.unpacked(head)
         # A host is in its own bucket, or someone else has written it.
         keys = {bucket_data.host_of(key): key for key in data}
-        values = {host: _decoded(data[keys[host]]) for host in keys if _belongs(host, digit)}
+        values = {host: decoded(data[keys[host]]) for host in keys if _belongs(host, digit)}
         hosts = {host: it for host in values for it in _host(host, values[host], packed.get(host))}
         records = {entry.record: entry for host in values for entry in _records(host, values[host])}
     except (MalformedError, ValueError):
@@ -214,7 +218,17 @@ def _belongs(key: str, digit: str) -> bool:
     return key != HEAD and bucket_of(key) == digit
 
 
-def _decoded(value: object) -> Raw:
+def data_of(config_map: Raw) -> Raw:
+    """Return the data of a ConfigMap, or raise a `MalformedError`."""
+    return mapping(config_map.get("data"), "data")
+
+
+def _words(value: Raw, key: str) -> tuple[str, ...]:
+    return tuple(text(value.get(key)).split())
+
+
+def decoded(value: object) -> Raw:
+    """Return the map in a value of such data, which is JSON, or raise a `ValueError`."""
     return mapping(json.loads(text(value) or "{}"), "value")
 
 
@@ -243,18 +257,18 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         access=access.from_json(
             {**mapping(value.get("access"), "access"), **mapping(packed, "access")}
         ),
-        tenants=tuple(text(value.get("tenants")).split()),
-        shared=tuple(text(value.get("shared")).split()),
+        tenants=_words(value, "tenants"),
+        shared=_words(value, "shared"),
         moved_from=text(value.get("movedFrom")),
         role_ids=tuple(integer(it) or 0 for it in sequence(value.get("roleIds"), "roleIds")),
         unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),
         withheld=value.get("withheld") is True,
         login_by_default=value.get("loginByDefault") is True,
         former_uid=text(value.get("formerUid")),
-        gateways=tuple(text(value.get("gateways")).split()),
+        gateways=_words(value, "gateways"),
         proxy=_proxy(mapping(value.get("proxy"), "proxy")),
         last_move=_last_move(mapping(value.get("lastMove"), "lastMove")),
-        held=tuple(text(value.get("held")).split()),
+        held=_words(value, "held"),
     )
 
 
@@ -265,16 +279,16 @@ def _proxy(value: Raw) -> ProxyEntry | None:
         text(value.get("address")),
         tuple(map(text, sequence(value.get("logins"), "logins"))),
         tuple(map(text, sequence(value.get("filters"), "filters"))),
-        tuple(text(value.get("public")).split()),
-        tuple(text(value.get("sources")).split()),
-        tuple(text(value.get("protected")).split()),
+        _words(value, "public"),
+        _words(value, "sources"),
+        _words(value, "protected"),
     )
 
 
 def _last_move(value: Raw) -> LastMove | None:
     if not value:
         return None
-    return LastMove(text(value.get("namespace")), tuple(text(value.get("backends")).split()))
+    return LastMove(text(value.get("namespace")), _words(value, "backends"))
 
 
 def _records(host: str, value: Raw) -> Iterator[RecordEntry]:
@@ -290,7 +304,7 @@ def _records(host: str, value: Raw) -> Iterator[RecordEntry]:
                 serial=integer(entry.get("serial")) or 0,
                 gone=text(entry.get("gone")),
                 gone_by=_gone_by(entry),
-                held=tuple(text(entry.get("held")).split()),
+                held=_words(entry, "held"),
                 proxy=text(entry.get("proxy")),
             )
 
@@ -301,9 +315,11 @@ def _gone_by(value: Raw) -> GoneBy | None:
 
 def data(register: Register) -> dict[str, dict[str, str]]:
     """Return the data of each ConfigMap that is not empty, by its digit."""
-    known = register.known
-    content = {KNOWN: bucket_data.encoded(organisation.known(known))} if known else {}
-    return ({ORGANISATION: content} if content else {}) | {
+    found = {}
+    if register.known:
+        content = {key: getattr(register.known, name) for key, name in _OF_KNOWN.items()}
+        found[ORGANISATION] = {KNOWN: bucket_data.encoded(content)}
+    return found | {
         digit: bucket_data.data(register.buckets.get(digit, Bucket()), entries)
         for digit, entries in sorted(register.by_bucket().items())
     }

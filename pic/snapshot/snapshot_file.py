@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import BinaryIO, NoReturn
+from typing import BinaryIO
 
 from pic.core import wording
 from pic.core.errors import ManifestError, PiholeError, SettingsError
@@ -161,40 +161,47 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
             that list something else.
     """
     where = "stdin" if path == STDIN else path
-    content = _decoded(where, _bytes(path, stdin))
-    content = _with_register(content, settings)
-    _check_settings(where, content, settings)
-    cluster_id = content.get("clusterId")
-    if not isinstance(cluster_id, str):
-        _refuse(where, "clusterId is not a string")
-    # As in a run on the cluster, pic:resourceSchema wins over the CRD.
-    fixed = pangolin.fixed_schema(settings)
-    published, silent = _published(where, content)
-    unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
-    # An earlier release, or a stack with other settings, has read fewer kinds.
-    lacking = {it.name: [assemble.unlisted("not in the file")] for it in optional_kinds(settings)}
-    raw = RawSnapshot(
-        {**lacking, **_objects(where, content.get("objects"))},
-        cluster_id,
-        fixed or _schema(where, content.get("schema")),
-        _records(where, content.get("records")),
-        {target: why for target, why in unread.items() if why},
-        text(content.get("now")),
-        shadows=_shadows(where, content.get("shadows")),
-        published=published,
-        servers=_servers(where, content.get("servers", {})),
-        secrets=_secrets(where, content.get("secretWarnings", {})),
-    )
+    try:
+        raw = _parsed(_decoded(where, _bytes(path, stdin)), settings)
+    except MalformedError as error:
+        raise ManifestError(where, f"{error}; {next_step()}") from error
     return neighbours.marked(raw, settings)
 
 
-def _published(where: str, content: Raw) -> tuple[Published | None, Unanswered | None]:
+def _parsed(content: Raw, settings: Settings) -> RawSnapshot:
+    """Return what a file says, or raise a `MalformedError` with what is wrong in it."""
+    content = _with_register(content, settings)
+    _check_settings(content, settings)
+    cluster_id = content.get("clusterId")
+    if not isinstance(cluster_id, str):
+        raise MalformedError("clusterId is not a string")
+    # As in a run on the cluster, pic:resourceSchema wins over the CRD.
+    fixed = pangolin.fixed_schema(settings)
+    published, silent = _published(content)
+    unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(content.get("unanswered"))}
+    # An earlier release, or a stack with other settings, has read fewer kinds.
+    lacking = {it.name: [assemble.unlisted("not in the file")] for it in optional_kinds(settings)}
+    return RawSnapshot(
+        {**lacking, **_objects(content.get("objects"))},
+        cluster_id,
+        fixed or _schema(content.get("schema")),
+        _records(content.get("records")),
+        {target: why for target, why in unread.items() if why},
+        text(content.get("now")),
+        shadows=_shadows(content.get("shadows")),
+        published=published,
+        servers=_servers(content.get("servers", {})),
+        secrets=_secrets(content.get("secretWarnings", {})),
+    )
+
+
+def _published(content: Raw) -> tuple[Published | None, Unanswered | None]:
     if "pangolin" not in content:
         return None, None
     try:
         return published_file.read(content["pangolin"])
     except MalformedError as error:
-        _refuse(where, f"pangolin cannot be read: {error}")
+        raise MalformedError(f"pangolin cannot be read: {error}") from error
 
 
 def _bytes(path: str, stdin: BinaryIO) -> str | bytes:
@@ -213,10 +220,10 @@ def _decoded(where: str, data: str | bytes) -> Raw:
     except (ValueError, RecursionError) as error:
         raise ManifestError(where, f"the file is not JSON; {next_step()}") from error
     if not isinstance(content, dict) or content.get("kind") != KIND:
-        _refuse(where, "the file is not a snapshot of pic")
+        raise MalformedError("the file is not a snapshot of pic")
     version = content.get("version")
     if version != VERSION:
-        _refuse(where, f"the file has version {json.dumps(version)}, but pic reads {VERSION}")
+        raise MalformedError(f"the file has version {json.dumps(version)}, but pic reads {VERSION}")
     return content
 
 
@@ -231,10 +238,10 @@ def _with_register(content: Raw, settings: Settings) -> Raw:
     return {**content, "listings": [*listings, *wanted], "objects": {**objects, CONFIG_MAP: []}}
 
 
-def _check_settings(where: str, content: Raw, settings: Settings) -> None:
+def _check_settings(content: Raw, settings: Settings) -> None:
     listings = content.get("listings")
     if not isinstance(listings, list) or not all(isinstance(name, str) for name in listings):
-        _refuse(where, "listings is not a list of strings")
+        raise MalformedError("listings is not a list of strings")
     # A snapshot with more than a run reads is refused too: objects of other namespaces could claim
     # hosts.
     written, needed = set(listings), set(listing_names(settings))
@@ -244,7 +251,9 @@ def _check_settings(where: str, content: Raw, settings: Settings) -> None:
         *_target_differences(content, settings),
     ]
     if differences:
-        _refuse(where, f"the file was written for other settings: it {', '.join(differences)}")
+        raise MalformedError(
+            f"the file was written for other settings: it {', '.join(differences)}"
+        )
 
 
 def _target_differences(content: Raw, settings: Settings) -> Iterator[str]:
@@ -255,78 +264,76 @@ def _target_differences(content: Raw, settings: Settings) -> Iterator[str]:
         yield f"{'lacks' if settings.capabilities.direct else 'also has'} the contents of Pangolin"
 
 
-def _records(where: str, value: object) -> tuple[LiveRecord, ...] | None:
+def _records(value: object) -> tuple[LiveRecord, ...] | None:
     if value is None:
         return None
     items = value if isinstance(value, list) else [None]
     records = [item if isinstance(item, dict) else {} for item in items]
     if not all(record.keys() - _OPTIONAL.keys() == _RECORD.keys() for record in records):
-        _refuse(where, f"records is not a list of maps with {', '.join(_RECORD)}")
+        raise MalformedError(f"records is not a list of maps with {', '.join(_RECORD)}")
     kinds = {**_RECORD, **_OPTIONAL}
     values = (item for record in records for item in record.items())
     if not all(isinstance(value, kinds[key]) for key, value in values):
-        _refuse(where, "records contains a value of the wrong type")
+        raise MalformedError("records contains a value of the wrong type")
     if any(record.get("maker", "") not in _MAKERS for record in records):
-        _refuse(where, "records contains an unknown maker")
+        raise MalformedError("records contains an unknown maker")
     return tuple(
         LiveRecord(**{**record, "maker": Maker(record.get("maker", ""))}) for record in records
     )
 
 
-def _shadows(where: str, value: object) -> Mapping[str, str]:
+def _shadows(value: object) -> Mapping[str, str]:
     if value is None:
         return {}
     if not isinstance(value, dict) or not all(isinstance(item, str) for item in value.values()):
-        _refuse(where, "shadows is not a map of strings")
+        raise MalformedError("shadows is not a map of strings")
     return value
 
 
-def _servers(where: str, value: object) -> Mapping[str, Server]:
+def _servers(value: object) -> Mapping[str, Server]:
     if not isinstance(value, dict) or not all(it in tuple(Server) for it in value.values()):
-        _refuse(where, f"servers is not a map of {', '.join(Server)}")
+        raise MalformedError(f"servers is not a map of {', '.join(Server)}")
     return {key: Server(it) for key, it in value.items()}
 
 
-def _secrets(where: str, value: object) -> Mapping[tuple[str, str], Secret]:
+def _secrets(value: object) -> Mapping[tuple[str, str], Secret]:
     if not isinstance(value, dict) or not all(isinstance(it, dict) for it in value.values()):
-        _refuse(where, "secretWarnings is not a map of maps")
+        raise MalformedError("secretWarnings is not a map of maps")
     return {
         Stamp.of(name)[:2]: Secret(warnings={lock: text(it) for lock, it in warnings.items()})
         for name, warnings in value.items()
     }
 
 
-def _unanswered(where: str, value: object) -> Unanswered | None:
+def _unanswered(value: object) -> Unanswered | None:
     if value is None:
         return None
     why = value if isinstance(value, dict) else {}
     url, problem = why.get("url"), why.get("problem")
     if not isinstance(url, str) or not isinstance(problem, str):
-        _refuse(where, "unanswered is not a map with url, problem")
+        raise MalformedError("unanswered is not a map with url, problem")
     return Unanswered(url, PiholeError(problem))
 
 
-def _schema(where: str, value: object) -> Schema:
+def _schema(value: object) -> Schema:
     flags = value if isinstance(value, dict) else {}
     present = {**_SCHEMA, **{key: name for key, name in _LATER_SCHEMA.items() if key in flags}}
     if not all(isinstance(flags.get(key), bool) for key in present):
-        _refuse(where, f"schema is not a map with {', '.join(present)}")
+        raise MalformedError(f"schema is not a map with {', '.join(present)}")
     return Schema(**{name: flags[key] for key, name in present.items()})
 
 
-def _objects(where: str, value: object) -> Mapping[str, Sequence[Raw]]:
+def _objects(value: object) -> Mapping[str, Sequence[Raw]]:
     kinds: dict[str, Sequence[Raw]] = value if isinstance(value, dict) else {"": ()}
     for kind, bodies in kinds.items():
         is_list = isinstance(bodies, list) and all(isinstance(body, dict) for body in bodies)
         if kind not in projection.PROJECTIONS or not is_list:
-            _refuse(where, f"objects is not a map of lists of {', '.join(projection.PROJECTIONS)}")
+            raise MalformedError(
+                f"objects is not a map of lists of {', '.join(projection.PROJECTIONS)}"
+            )
     return kinds
 
 
 def next_step() -> str:
     """Return what to do about a file that cannot be used."""
     return f"run {wording.command('snapshot')} --out FILE to write a new one"
-
-
-def _refuse(where: str, problem: str) -> NoReturn:
-    raise ManifestError(where, f"{problem}; {next_step()}")
