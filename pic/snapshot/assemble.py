@@ -12,7 +12,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model import names
 from pic.model.files import FilesRead
-from pic.model.ingress import UNLISTED, Deletion, Ingress, Namespace
+from pic.model.ingress import UNLISTED, Deletion, Ingress
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered
 from pic.model.published import Published
@@ -89,6 +89,10 @@ class RawSnapshot:
 def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
     """Sort the objects of files by kind, and keep what was read and where."""
     raw = from_documents((document.body for document in read.documents), schema)
+    # The Namespaces are for the labels that listeners select, and for misplaced logins.
+    if namespaces := [it.body for it in read.documents if it.body["kind"] == NAMESPACE]:
+        of_core = [it for it in namespaces if not group_of(it)]
+        raw = replace(raw, objects={**raw.objects, NAMESPACE: of_core})
     origins = {id(document.body): document.where for document in read.documents}
     return replace(raw, files=read.files, origins=origins)
 
@@ -102,32 +106,23 @@ def from_documents(bodies: Iterable[Raw], schema: Schema) -> RawSnapshot:
     return RawSnapshot(objects, schema=schema)
 
 
-def with_namespaces(raw: RawSnapshot, read: "Manifests") -> RawSnapshot:
-    """Add the Namespaces of files, for the labels that listeners select and misplaced logins."""
-    bodies = [it.body for it in read.documents if it.body["kind"] == NAMESPACE]
-    if not bodies:
-        return raw
-    return replace(
-        raw, objects={**raw.objects, NAMESPACE: [it for it in bodies if not group_of(it)]}
-    )
-
-
 def as_live(files: RawSnapshot) -> RawSnapshot:
     """Return the objects of files as if the files were the cluster.
 
     A PangolinResource counts as live only if it was saved from a cluster, where pic had created it:
     if it has a uid and a stack label.
     """
-    live = list(filter(_is_saved, files.objects.get(RESOURCE, ())))
-    others = {kind: bodies for kind, bodies in files.objects.items() if kind != RESOURCE}
-    return replace(files, objects={**others, **({RESOURCE: live} if live else {})})
+    objects = dict(files.objects)
+    if live := list(filter(_is_saved, objects.pop(RESOURCE, ()))):
+        objects[RESOURCE] = live
+    return replace(files, objects=objects)
 
 
 def snapshot(raw: RawSnapshot) -> Snapshot:
     """Parse every object. A malformed object goes to `unreadable` and affects no other."""
     reader = ObjectReader(raw.objects, raw.origins)
     namespaces = reader.read(NAMESPACE, parse.namespace)
-    going = _deletions(namespaces or ())
+    going = {it.name: it.going for it in namespaces or () if it.going}
     parsed = Snapshot(
         ingresses=reader.sources(INGRESS, parse.ingress),
         services=reader.read(SERVICE, parse.service),
@@ -135,7 +130,8 @@ def snapshot(raw: RawSnapshot) -> Snapshot:
     parsed = _with_optional_kinds(parsed, reader)
     ingresses = misplaced.marked((*parsed.ingresses, *_port_sources(reader)), raw.objects)
     live = reader.read(RESOURCE, pangolin.live_resource) or ()
-    registers = _registers(raw)
+    config_maps = raw.objects.get(CONFIG_MAP)
+    registers = None if config_maps is None else register.read(config_maps, raw.neighbours)
     return replace(
         parsed,
         cluster_id=raw.cluster_id,
@@ -186,11 +182,6 @@ def _port_sources(reader: ObjectReader) -> Iterator[Ingress]:
     return (it for it in sources if (it.namespace, it.name) not in broken)
 
 
-def _registers(raw: RawSnapshot) -> dict[str, Register] | None:
-    config_maps = raw.objects.get(CONFIG_MAP)
-    return None if config_maps is None else register.read(config_maps, raw.neighbours)
-
-
 def _unlisted(
     raw: RawSnapshot, registers: Mapping[str, Register], live: Iterable[LiveResource]
 ) -> int:
@@ -205,11 +196,6 @@ def _unlisted(
 def unlisted(problem: str = "") -> Raw:
     """Return what stands for the unread objects of a kind. Without a problem, RBAC forbade it."""
     return {"metadata": {"name": UNLISTED}, "problem": problem}
-
-
-def _deletions(namespaces: Iterable[Namespace]) -> Mapping[str, Deletion]:
-    """Return the deletions of the namespaces that are being deleted, by name."""
-    return {namespace.name: namespace.going for namespace in namespaces if namespace.going}
 
 
 def _with_namespace(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:

@@ -8,7 +8,7 @@ from typing import BinaryIO, TextIO
 MIB = 1024 * 1024
 
 
-def read_file(path: str, limit: int) -> bytes:
+def read_file(path: str, limit: int) -> str | bytes:
     """Read a regular file.
 
     Args:
@@ -22,10 +22,7 @@ def read_file(path: str, limit: int) -> bytes:
     if not stat.S_ISREG(Path(path).stat().st_mode):
         raise OSError(errno.EINVAL, "it is not a regular file. Pass the content as standard input")
     with Path(path).open("rb") as file:
-        content = file.read(limit + 1)
-    if len(content) > limit:
-        raise _larger(limit)
-    return content
+        return read_stream(file, limit)
 
 
 def read_stream(stream: TextIO | BinaryIO, limit: int) -> str | bytes:
@@ -41,9 +38,5 @@ def read_stream(stream: TextIO | BinaryIO, limit: int) -> str | bytes:
     binary: TextIO | BinaryIO = getattr(stream, "buffer", stream)
     content = binary.read(limit + 1)
     if len(content) > limit:
-        raise _larger(limit)
+        raise OSError(errno.EFBIG, f"it is larger than {limit // MIB} MiB")
     return content
-
-
-def _larger(limit: int) -> OSError:
-    return OSError(errno.EFBIG, f"it is larger than {limit // MIB} MiB")

@@ -73,11 +73,6 @@ class Branch:
         """Whether the branch may delete objects, which pic must not miss."""
         return bool(self.base or self.removed)
 
-    @property
-    def careful_options(self) -> FileOptions:
-        """The options, without a guess that could hide a deletion."""
-        return replace(self.options, guess=not self.deletes, listed=bool(self.base))
-
 
 @frozen
 class Proposal:
@@ -115,8 +110,7 @@ def read_files(
         ManifestError: A file cannot be read.
     """
     read = manifests.read(paths, sys.stdin.buffer if stdin is None else stdin, options)
-    raw = assemble.from_manifests(read, schema)
-    return assemble.with_namespaces(raw, read)
+    return assemble.from_manifests(read, schema)
 
 
 def _for_stack(options: FileOptions, settings: Settings) -> FileOptions:
@@ -201,7 +195,10 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         return Proposal(raw)
     paths = (_existing_manifests(branch), branch.base, branch.removed)
     _refuse_empty([*paths[0], *branch.base] if branch.base else ())
-    options = _for_stack(branch.careful_options, settings)
+    # A guess could hide a deletion.
+    options = replace(
+        _for_stack(branch.options, settings), guess=not branch.deletes, listed=bool(branch.base)
+    )
     new, old, removed = (
         as_read(read_files(group, raw.schema, options), settings) for group in paths
     )
@@ -221,15 +218,15 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     _refuse_changed(unfilled, new, old, settings)
     # With a variable in its name, pic cannot tell whether the branch deletes an object.
     unfilled += [it for it in unfilled_old if is_nameless(it.body)]
-    files = new.files or FilesRead()
+    files, old_files = new.files or FilesRead(), old.files or FilesRead()
     if branch.base:
-        files = account.of(files, old.files or FilesRead())
+        files = account.of(files, old_files)
     files = replace(
         _with_removed(files, removed.files or FilesRead()),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
     after = overlay.lay_over(remaining, filled, old)
-    new_secrets = files.usable_secrets - (old.files or FilesRead()).usable_secrets
+    new_secrets = files.usable_secrets - old_files.usable_secrets
     return Proposal(replace(after, files=files), before, exposures, new_secrets)
 
 
@@ -296,7 +293,7 @@ def _filled(files: RawSnapshot, raw: RawSnapshot) -> tuple[RawSnapshot, list[_Un
     """
     unfilled: list[_Unfilled] = []
     for kind in sorted((files.objects.keys() & BY_NAME.keys()) - {RESOURCE}):
-        live = {overlay.key_of(kind, body): body for body in raw.objects.get(kind, ())}
+        live = overlay.by_key(raw, kind)
         for body in files.objects[kind]:
             twin = live.get(overlay.key_of(kind, body))
             if variable := variable_of(body, twin or {}):

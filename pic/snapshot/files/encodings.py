@@ -39,7 +39,7 @@ def decoded(content: str | bytes, source: str) -> str:
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise ManifestError(f"{source}:{line}", problem) from error
-    return without_marks(text) if MARK in text else text
+    return _MARKS.sub(r"\g<before>", text) if MARK in text else text
 
 
 def _other_encoding(data: bytes) -> str:
@@ -50,8 +50,3 @@ def _other_encoding(data: bytes) -> str:
     # A file without a mark begins with ASCII, so every second byte is zero.
     zeros = [at for at, byte in enumerate(data[:8]) if byte == 0]
     return "UTF-16" if zeros in ([0, 2, 4, 6], [1, 3, 5, 7]) else ""
-
-
-def without_marks(text: str) -> str:
-    """Return a text without the byte order marks at the beginning of its documents."""
-    return _MARKS.sub(lambda match: match["before"] or "", text)

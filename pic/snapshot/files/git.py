@@ -93,22 +93,24 @@ class Repository:
 
     def not_checked_out(self, path: Path) -> list[Path]:
         """Return the files at or below a path that a sparse checkout leaves out."""
-        entries = self._output("ls-files", "-t", "-z", "--", str(path)).split("\0")
+        entries = self._names("ls-files", "-t", "--", str(path))
         skipped = (self.root / it.removeprefix("S ") for it in entries if it.startswith("S "))
         return [it for it in skipped if not it.exists()]
 
     def submodules(self, commit: str) -> list[Path]:
         """Return the folders of a commit whose files are in other repositories."""
-        entries = self._output("ls-tree", "-r", "-z", commit).split("\0")
-        links = (it for it in entries if it.startswith(_SUBMODULE_MODE))
+        return self._links("ls-tree", "-r", commit)
+
+    def _links(self, *words: str) -> list[Path]:
+        """Return the submodules in a listing whose entries begin with their mode."""
+        links = (it for it in self._names(*words) if it.startswith(_SUBMODULE_MODE))
         return [self.root / it.partition("\t")[2] for it in links]
 
     def stored_elsewhere(self, commit: str) -> set[Path]:
         """Return the submodules of a commit and of the checkout, and the files of Git LFS."""
-        staged = self._names("ls-files", "--stage")
-        links = (it.partition("\t")[2] for it in staged if it.startswith(_SUBMODULE_MODE))
+        staged = self._links("ls-files", "--stage")
         of_lfs = self._names("ls-files", "--", ":(attr:filter=lfs)", GIT_LITERAL_PATHSPECS="0")
-        return {*self.submodules(commit), *(self.root / it for it in (*links, *of_lfs))}
+        return {*self.submodules(commit), *staged, *(self.root / it for it in of_lfs)}
 
     def changed_since(self, commit: str) -> set[Path]:
         """Return the tracked files in which the checkout differs from a commit."""

@@ -38,7 +38,7 @@ from pic.snapshot import unused
 from pic.snapshot.files import encodings, listing, manifest_files, outputs, producers
 from pic.snapshot.files.layout import OF_FLUX, Layout, Placement
 from pic.snapshot.files.listing import Places
-from pic.snapshot.files.manifest_files import CHART, FileFilter, Renderer
+from pic.snapshot.files.manifest_files import CHART, FileFilter
 from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
@@ -48,6 +48,8 @@ from pic.snapshot.loose import group_of, part, ref_of, word
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
 DEFAULT_NAMESPACE = "default"
+# Kind, namespace and name.
+_Identity = tuple[str, str, str]
 _KINDS = {kind.name: kind for kind in KINDS}
 EVERY_KIND = tuple(_KINDS)
 _INGRESS = _KINDS[INGRESS]
@@ -248,9 +250,10 @@ def _files(
     options: FileOptions,
     misspelt: list[Misspelt],
 ) -> Iterator[_File]:
-    for path, content in manifest_files.contents(
-        paths, stdin, files=filter_, renderer=_renderer(options)
-    ):
+    renderer = options.render and Rendering(
+        options.render, options.namespace, release=options.release
+    )
+    for path, content in manifest_files.contents(paths, stdin, files=filter_, renderer=renderer):
         where = options.output_name or path
         values: list[object] = []
         data = content.encode(errors="replace") if isinstance(content, str) else content
@@ -268,7 +271,8 @@ def _files(
             else:
                 filter_.refuse(error)
             continue
-        if any(map(_is_of_flux, objects)):
+        # Flux has a kind Kustomization too, which many repositories keep in a kustomization.yaml.
+        if any(group_of(it.body) == OF_FLUX for it in objects):
             filter_.forget(PurePath(where))
         yield replace(file, objects=objects)
 
@@ -409,17 +413,6 @@ def _has_source(kind: Kind, options: FileOptions) -> bool:
     return not kind.source or kind.source.lower() in options.sources
 
 
-def _is_of_flux(document: Document) -> bool:
-    # Flux has a kind of the same name, and many repositories keep it in a file of the same name.
-    return group_of(document.body) == OF_FLUX
-
-
-def _renderer(options: FileOptions) -> Renderer | None:
-    if options.render is None:
-        return None
-    return Rendering(options.render, options.namespace, release=options.release)
-
-
 def parse(
     text: str | bytes,
     source: str,
@@ -554,11 +547,10 @@ def _distinct(
         ManifestError: An object of a kind that pic reads occurs twice and differs, and the filter
             does not skip the second one.
     """
-    by_identity: dict[tuple[str, str, str], Document] = {}
+    by_identity: dict[_Identity, Document] = {}
     for document in objects:
         identity = _identity(document.body)
-        first = by_identity.setdefault(identity, document) if identity else document
-        if first is document:
+        if identity is None or (first := by_identity.setdefault(identity, document)) is document:
             yield document
         elif _as_json(_without_origin(first.body)) != _as_json(_without_origin(document.body)):
             both = _as_json({"both": [first.body, document.body]}).encode()
@@ -580,8 +572,8 @@ def _as_json(body: Raw) -> str:
     return json.dumps(body, sort_keys=True)
 
 
-def _twice(identity: tuple[str, str, str] | None, document: Document, first: Document) -> str:
-    kind, namespace, name = identity or ("", "", "")
+def _twice(identity: _Identity, document: Document, first: Document) -> str:
+    kind, namespace, name = identity
     version, other = document.body["apiVersion"], first.body["apiVersion"]
     # Which of two versions kubectl applies depends on the versions that the API server serves.
     difference = "" if version == other else f", as {version} and as {other}"
@@ -592,7 +584,7 @@ def _twice(identity: tuple[str, str, str] | None, document: Document, first: Doc
     )
 
 
-def _identity(body: Raw) -> tuple[str, str, str] | None:
+def _identity(body: Raw) -> _Identity | None:
     """Return kind, namespace and name; None if pic does not read the kind, or if it has no name.
 
     The version does not count, and the API groups of a kind that pic reads count as one: an Ingress
@@ -613,16 +605,10 @@ def _template_hint(source: str) -> str:
     Args:
         source: The path of the file as the user named it, or the name of another source.
     """
-    chart = next(filter(_is_chart, Path(source).parents), None)
+    charts = (it for it in Path(source).parents if os.path.isfile(it / CHART))  # noqa: PTH113 - Path may raise
+    chart = next(charts, None)
     if chart is None:
         command = helm_command(".")
         return f"if this is a Helm template, run this in the folder of its chart: {command}"
     command = helm_command(str(chart))
     return f"this is a template of a Helm chart, so render the chart: {command}"
-
-
-def _is_chart(folder: Path) -> bool:
-    try:
-        return (folder / CHART).is_file()
-    except OSError:
-        return False

@@ -36,15 +36,11 @@ def exposures(
         old: The same files on the target branch.
         removed: Files whose objects the branch deletes.
     """
-    groups = _by_identity(live), _by_identity(new), _by_identity(old), _by_identity(removed)
-    current, added, base, deleted = groups
+    current, added, base, deleted = (
+        overlay.by_key(it, RESOURCE) for it in (live, new, old, removed)
+    )
     rows = [*_written(current, added, base), *_removed(current, added, {**deleted, **base})]
     return tuple(sorted(rows, key=lambda row: row.order))
-
-
-def _by_identity(raw: RawSnapshot) -> _Bodies:
-    resources = raw.objects.get(RESOURCE, ())
-    return {overlay.key_of(RESOURCE, body): body for body in resources}
 
 
 def _written(live: _Bodies, new: _Bodies, base: _Bodies) -> Iterator[OutsideExposure]:

@@ -26,27 +26,27 @@ def lay_over(live: RawSnapshot, files: RawSnapshot, base: RawSnapshot | None = N
     merged, origins = dict(live.objects), dict(live.origins)
     # PangolinResources are what pic writes. A file does not change what is live.
     for kind in live.objects.keys() & files.objects.keys() - {RESOURCE}:
-        by_key = {key_of(kind, body): body for body in live.objects[kind]}
+        bodies = by_key(live, kind)
         for body in files.objects[kind]:
             key = key_of(kind, body)
-            by_key[key] = _merged(body, by_key.get(key))
+            bodies[key] = _merged(body, bodies.get(key))
             if kind == HTTP_ROUTE:
                 # A review has to show what the route exposes once it is accepted.
-                by_key[key] = {**by_key[key], "status": {parse.PROPOSED: True}}
+                bodies[key] = {**bodies[key], "status": {parse.PROPOSED: True}}
             if origin := files.origins.get(id(body)):
-                origins[id(by_key[key])] = origin
-        merged[kind] = list(by_key.values())
+                origins[id(bodies[key])] = origin
+        merged[kind] = list(bodies.values())
     return replace(live, objects=merged, origins=origins)
 
 
 def _as_applied(files: RawSnapshot, live: RawSnapshot, base: RawSnapshot) -> RawSnapshot:
     """Give each Ingress of files the class that it would have in the cluster."""
-    classes = _by_key(live, INGRESS_CLASS)
+    classes = by_key(live, INGRESS_CLASS)
     default_before = default_class.among(classes.values())
-    for key, body in _by_key(files, INGRESS_CLASS).items():
+    for key, body in by_key(files, INGRESS_CLASS).items():
         classes[key] = _merged(body, classes.get(key))
     default = default_class.among(classes.values())
-    lives, bases = _by_key(live, INGRESS), _by_key(base, INGRESS)
+    lives, bases = by_key(live, INGRESS), by_key(base, INGRESS)
 
     def applied(body: Raw) -> Raw:
         key = key_of(INGRESS, body)
@@ -68,7 +68,8 @@ def as_created(files: RawSnapshot) -> RawSnapshot:
     return _with_ingresses(files, created)
 
 
-def _by_key(raw: RawSnapshot, kind: str) -> dict[tuple[str, str], Raw]:
+def by_key(raw: RawSnapshot, kind: str) -> dict[tuple[str, str], Raw]:
+    """Return the objects of a kind by namespace and name."""
     return {key_of(kind, body): body for body in raw.objects.get(kind, ())}
 
 
@@ -93,8 +94,7 @@ def remove(raw: RawSnapshot, removed: RawSnapshot, unless: RawSnapshot) -> RawSn
     """
     remaining = dict(raw.objects)
     for kind in raw.objects.keys() & removed.objects.keys() - {RESOURCE}:
-        exceptions = {key_of(kind, body) for body in unless.objects.get(kind, ())}
-        keys = {key_of(kind, body) for body in removed.objects[kind]} - exceptions
+        keys = by_key(removed, kind).keys() - by_key(unless, kind)
         remaining[kind] = [body for body in raw.objects[kind] if key_of(kind, body) not in keys]
     return replace(raw, objects=remaining)
 

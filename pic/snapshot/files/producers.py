@@ -44,12 +44,8 @@ class Mark(NamedTuple):
     name: str
 
 
-def _nothing(_: Raw) -> tuple[()]:
-    return ()
-
-
-def _always(_: Raw) -> bool:
-    return True
+# Sets of marks.
+_Marks = tuple[tuple[Mark, ...], ...]
 
 
 @frozen
@@ -62,9 +58,9 @@ class ProducerKind:
         applies: Says whether an object of the kind can affect a host at all.
     """
 
-    marks: Callable[[Raw], tuple[tuple[Mark, ...], ...]] = _nothing
-    folders: Callable[[Raw], tuple[str, ...]] = _nothing
-    applies: Callable[[Raw], bool] = _always
+    marks: Callable[[Raw], _Marks] = lambda _: ()
+    folders: Callable[[Raw], tuple[str, ...]] = lambda _: ()
+    applies: Callable[[Raw], bool] = lambda _: True
 
 
 def _own_mark(body: Raw) -> Mark:
@@ -80,7 +76,7 @@ def flux_release_name(body: Raw) -> str:
     return word(body, "spec", "releaseName") or name
 
 
-def _flux_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+def _flux_release(body: Raw) -> _Marks:
     own, target = _own_mark(body), word(body, "spec", "targetNamespace")
     release = Mark(HELM, target or own.namespace, flux_release_name(body))
     # `helm template` does not run post-renderers, which may patch an Ingress.
@@ -95,7 +91,7 @@ def _flux_folder(body: Raw) -> tuple[str, ...]:
     return (word(spec, "path"),)
 
 
-def _k3s_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+def _k3s_release(body: Raw) -> _Marks:
     own = _own_mark(body)
     return ((Mark(HELM, word(body, "spec", "targetNamespace") or own.namespace, own.name),),)
 
@@ -110,7 +106,7 @@ def _argo_contents(body: Raw) -> list[Raw]:
     return [it for it in _argo_sources(body) if "ref" not in it or "path" in it or "chart" in it]
 
 
-def _argo_releases(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+def _argo_releases(body: Raw) -> _Marks:
     name, target = word(body, "metadata", "name"), word(body, "spec", "destination", "namespace")
     marks = tuple(
         Mark(HELM, target, word(it, "helm", "releaseName") or name) for it in _argo_contents(body)

@@ -177,8 +177,6 @@ def _releases(document: Raw) -> Iterator[_Release]:
             yield _Release(
                 values, name, word(spec, "chart"), _used(spec, "set", "values", "valuesSecrets")
             )
-        case _:
-            return
 
 
 def _used(holder: Raw, *fields: str) -> tuple[str, ...]:

@@ -44,6 +44,7 @@ _COLLECTION_TAGS = frozenset({None, "!", f"{_TAG}map", f"{_TAG}seq"})
 
 
 _SPACE = " \t\r\n"
+_NOT_SPACE = re.compile(f"[^{_SPACE}]")
 
 _ANNOTATIONS = "annotations"
 # Converting a long number takes more than linear time.
@@ -120,18 +121,18 @@ def _json_documents(text: str) -> list[ParsedDocument]:
         parse_constant=_refuse, parse_float=parse_number, object_pairs_hook=_from_pairs
     )
     parsed: list[ParsedDocument] = []
-    line, position, size = 1, 0, len(text)
-    while True:
-        start = _skip_space(text, position)
-        if start == size:
-            break
+    line, position = 1, 0
+    while found := _NOT_SPACE.search(text, position):
+        start = found.start()
         line += text.count("\n", position, start)
         value, position = decoder.raw_decode(text, start)
         parsed.append(ParsedDocument(line, value))
         line += text.count("\n", start, position)
-    # The check costs a copy of the text, so it runs only if an escape may be half a character.
+    # Refuse half of a surrogate pair, which JSON can escape but UTF-8 cannot encode. The check
+    # costs a copy of the text, so it runs only if an escape may be half a character.
     if "\\ud" in text.lower():
-        _refuse_surrogates(parsed)
+        for document in parsed:
+            json.dumps(document.value, ensure_ascii=False).encode()
     return parsed
 
 
@@ -154,20 +155,8 @@ def _with_repeated(value: dict[str, object], repeated: Sequence[str]) -> dict[st
     return RepeatedKeys(value, repeated)
 
 
-def _skip_space(text: str, position: int) -> int:
-    while position < len(text) and text[position] in _SPACE:
-        position += 1
-    return position
-
-
 def _refuse(text: str) -> NoReturn:
     raise ValueError(text)
-
-
-def _refuse_surrogates(parsed: list[ParsedDocument]) -> None:
-    """Refuse half of a surrogate pair, which JSON can escape but UTF-8 cannot encode."""
-    for document in parsed:
-        json.dumps(document.value, ensure_ascii=False).encode()
 
 
 def _yaml_documents(text: str) -> Iterator[ParsedDocument]:
@@ -243,8 +232,8 @@ class _Builder:
         self._keys: dict[str, str] = {}
         self._handlers: dict[type, Callable[[Any], None]] = {
             yaml.ScalarEvent: self._scalar,
-            yaml.MappingStartEvent: self._begin_map,
-            yaml.SequenceStartEvent: self._begin_list,
+            yaml.MappingStartEvent: self._begin,
+            yaml.SequenceStartEvent: self._begin,
             yaml.MappingEndEvent: self._end,
             yaml.SequenceEndEvent: self._end,
             yaml.AliasEvent: self._alias,
@@ -256,8 +245,7 @@ class _Builder:
         Raises:
             TextError: The nesting is too deep, or the aliases stand for too many values.
         """
-        handler = self._handlers.get(type(event))
-        if handler:
+        if handler := self._handlers.get(type(event)):
             handler(event)
 
     def _scalar(self, event: yaml.ScalarEvent) -> None:
@@ -303,17 +291,7 @@ class _Builder:
         inside = len(self._frames) > 1 and self._frames[-2].key == _ANNOTATIONS
         return Unquoted(written) if inside and written is not None else value
 
-    def _begin_map(self, event: yaml.MappingStartEvent) -> None:
-        self._begin({}, event)
-
-    def _begin_list(self, event: yaml.SequenceStartEvent) -> None:
-        self._begin([], event)
-
-    def _begin(
-        self,
-        value: dict[str, object] | list[object],
-        event: yaml.MappingStartEvent | yaml.SequenceStartEvent,
-    ) -> None:
+    def _begin(self, event: yaml.CollectionStartEvent) -> None:
         line = _line(event)
         if len(self._frames) == DEEPEST:
             raise TextError(line, f"the nesting is more than {DEEPEST} levels deep")
@@ -321,7 +299,8 @@ class _Builder:
             self._record_problem(event, _UNKNOWN_TAG)
         if event.anchor:
             self._anchors[event.anchor] = _OPEN, 0
-        self._frames.append(_Frame(value, event.anchor, self._nodes, line))
+        is_map = isinstance(event, yaml.MappingStartEvent)
+        self._frames.append(_Frame({} if is_map else [], event.anchor, self._nodes, line))
         self._nodes += 1
 
     def _end(self, event: yaml.Event) -> None:
@@ -378,9 +357,10 @@ class _Builder:
 
     def _odd_key(self, value: object, event: yaml.Event) -> str:
         """Return a key that is not a plain scalar: an alias of a text, or else a mistake."""
-        if not isinstance(value, str):
-            self._record_problem(event, "a key is a map or a list")
-        return str(value) if isinstance(value, str) else ""
+        if isinstance(value, str):
+            return str(value)
+        self._record_problem(event, "a key is a map or a list")
+        return ""
 
     def _merge(self, into: _Frame, value: object, event: yaml.Event) -> None:
         sources = value if isinstance(value, list) else [value]
@@ -396,7 +376,7 @@ class _Builder:
         self.document.problem = self.document.problem or TextError(_line(event), problem)
 
 
-def _looks_like_an_object(value: dict[str, object] | list[object]) -> bool:
+def _looks_like_an_object(value: object) -> bool:
     return isinstance(value, dict) and ("metadata" in value or "kind" in value)
 
 
