@@ -38,14 +38,9 @@ class Comparison:
 
         As in the first plan, a branch that deletes the last sources counts as removing every host.
         """
-        before, changes = self.context.changes, context.changes
         # `notices_before` is None if there is no branch.
-        if self.notices_before is not None and _deletes_all_sources(context.snapshot, changes):
-            changes = replace(changes, no_host_survives=True)
-        if changes == before:
-            return self
-        plan = stack_config.with_remarks(context.plan, context.config.remarks)
-        return replace(self, context=replace(context, plan=plan, changes=changes))
+        context = _for_review(context, has_branch=self.notices_before is not None)
+        return self if context.changes == self.context.changes else replace(self, context=context)
 
     @property
     def review(self) -> Review:
@@ -82,8 +77,8 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     """
     with_branch, proposal, _ = sources.proposed(config.settings)
     context = gather(config, with_branch, FullDecisionLog)
-    context = replace(context, plan=stack_config.with_remarks(context.plan, config.remarks))
     # `before` has the objects without the branch, and is empty if there is no branch.
+    context = _for_review(context, has_branch=bool(proposal.before))
     if not proposal.before:
         return Comparison(stack, context)
     notices = set(config.remarks)
@@ -91,10 +86,17 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
         notices.update(
             gather(config, replace(with_branch, snapshot=readers.assembled(raw))).plan.notices
         )
-    # The guard refuses changes that are marked with `no_host_survives`.
-    if _deletes_all_sources(context.snapshot, context.changes):
-        context = replace(context, changes=replace(context.changes, no_host_survives=True))
     return Comparison(stack, context, frozenset(notices), proposal.outside)
+
+
+def _for_review(context: RunContext, *, has_branch: bool) -> RunContext:
+    """Return a context with the notices about its settings, and marked for the guard."""
+    changes = context.changes
+    # The guard refuses changes that are marked with `no_host_survives`.
+    if has_branch and _deletes_all_sources(context.snapshot, changes):
+        changes = replace(changes, no_host_survives=True)
+    plan = stack_config.with_remarks(context.plan, context.config.remarks)
+    return replace(context, plan=plan, changes=changes)
 
 
 def _deletes_all_sources(snapshot: Snapshot, changes: Changes) -> bool:

@@ -53,14 +53,14 @@ class ProbeOutcome(StrEnum):
 
 # What a visitor without a login must find, by the access of the live object. A block may also be
 # carried out by having no route.
-_EXPECTED: Mapping[str, frozenset[ProbeOutcome]] = {
-    AccessLevel.PUBLIC: frozenset({ProbeOutcome.BACKEND}),
-    AccessLevel.RULES_ONLY: frozenset({ProbeOutcome.BACKEND}),
-    AccessLevel.LOGIN: frozenset({ProbeOutcome.LOGIN}),
-    AccessLevel.LOGIN_OR_RULE: frozenset({ProbeOutcome.LOGIN}),
-    AccessLevel.PRIVATE: frozenset({ProbeOutcome.REFUSED, ProbeOutcome.NOTHING}),
-    AccessLevel.BLOCKED: frozenset({ProbeOutcome.REFUSED, ProbeOutcome.NOTHING}),
-    AccessLevel.OFF: frozenset({ProbeOutcome.REFUSED, ProbeOutcome.NOTHING}),
+_EXPECTED: Mapping[str, set[ProbeOutcome]] = {
+    AccessLevel.PUBLIC: {ProbeOutcome.BACKEND},
+    AccessLevel.RULES_ONLY: {ProbeOutcome.BACKEND},
+    AccessLevel.LOGIN: {ProbeOutcome.LOGIN},
+    AccessLevel.LOGIN_OR_RULE: {ProbeOutcome.LOGIN},
+    AccessLevel.PRIVATE: {ProbeOutcome.REFUSED, ProbeOutcome.NOTHING},
+    AccessLevel.BLOCKED: {ProbeOutcome.REFUSED, ProbeOutcome.NOTHING},
+    AccessLevel.OFF: {ProbeOutcome.REFUSED, ProbeOutcome.NOTHING},
 }
 
 
@@ -204,7 +204,7 @@ def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
     # A refusal is fine if the host has rules (`ruled`), which may refuse this machine, or a login
     # without a page, such as basic authentication.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
-    is_expected = result.kind in _EXPECTED.get(row.access, frozenset(ProbeOutcome))
+    is_expected = result.kind in _EXPECTED.get(row.access, set(ProbeOutcome))
     # A private host need not exist on the internet at all.
     is_hidden = row.access == AccessLevel.PRIVATE and result.is_unreachable
     if is_expected and result.is_inconclusive and not is_hidden:

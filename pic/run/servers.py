@@ -7,7 +7,7 @@ from urllib.parse import parse_qsl, urlsplit
 from pic.backend import location
 from pic.cluster.listing import ApiTransport, Transport
 from pic.model.servers import Server, key_of, name_in
-from pic.settings.other_sources import PROJECT_FILES
+from pic.settings.other_sources import project_file_in
 
 # Where the CLI keeps the state if it has a token and no other backend.
 _PULUMI_CLOUD = "https://api.pulumi.com"
@@ -33,7 +33,7 @@ def _backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
     """Yield the network addresses of Pulumi's state backend; none for a local folder."""
     # Pulumi may start a program in a subfolder (`main` in Pulumi.yaml), so search upwards.
     folders = Path.cwd(), *Path.cwd().parents
-    projects = (it for it in folders if any((it / name).is_file() for name in PROJECT_FILES))
+    projects = filter(project_file_in, folders)
     try:
         url = location.backend_url(next(projects, folders[0]), environment)
         if not url and environment.get("PULUMI_ACCESS_TOKEN"):

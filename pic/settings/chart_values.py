@@ -79,11 +79,12 @@ def _unknown_keys(values: Raw) -> Iterator[str]:
 def _of_stack(values: Raw, release: str) -> dict[str, object]:
     pangolin = mapping(values.get("pangolin"), "pangolin")
     stack_file = text(values.get("stackFile"))
-    if stack_file and (pangolin.get("url") or values.get("settings")):
+    is_derived = pangolin.get("url") or values.get("settings")
+    if stack_file and is_derived:
         raise SettingsError(["the chart does not take stackFile with pangolin.url or settings"])
     if stack_file:
         return settings_in(stack_file, "stackFile")
-    if pangolin.get("url") or values.get("settings"):
+    if is_derived:
         return _derived(values, pangolin, release)
     raise SettingsError(
         [
@@ -97,10 +98,11 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
     site = mapping(values.get("site"), "site")
     given = mapping(values.get("settings"), "settings")
     has_pihole = bool(mapping(values.get("pihole"), "pihole").get("enabled"))
+    has_two_sites = text(site.get("count")) == "2"
     others = _targets_without_address(given, has_pihole=has_pihole)
     # People often pass Pangolin's address with --set, and keep only the other values in the file.
     # That must be so if the chart would refuse the file alone.
-    needs_address = any(pangolin.values()) or site.get("name") or text(site.get("count")) == "2"
+    needs_address = any(pangolin.values()) or site.get("name") or has_two_sites
     if TargetName.PANGOLIN_API not in others and not needs_address:
         return {"targets": others, **given}
     name = text(site.get("name")) or release
@@ -111,7 +113,7 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
         "targets": targets,
         "pangolinUrl": pangolin.get("apiUrl"),
         "pangolinOrg": pangolin.get("org"),
-        "defaultTunnel": f"{name},{name}-2" if text(site.get("count")) == "2" else name,
+        "defaultTunnel": f"{name},{name}-2" if has_two_sites else name,
         "ingressStatus": _address_of_hosts(text(pangolin.get("url"))),
     }
     return {**{key: value for key, value in defaults.items() if value}, **given}

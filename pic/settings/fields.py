@@ -8,7 +8,6 @@ requires every one declared without a default. No I/O.
 # ruff: noqa: FBT003 - the first argument of `setting` is the default, which may be a boolean
 
 import ipaddress
-import re
 from collections.abc import Mapping
 from datetime import timedelta
 from enum import StrEnum
@@ -80,17 +79,16 @@ class GatewayEntry(NamedTuple):
 
 
 # A Middleware, another object or a part of it, an annotation with its value, or a proxy's class.
-_FILTER = re.compile(
-    r"[\w.-]+@\w+|(ExternalAuth on )?[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+"
-    r"|(Ingress|Gateway)Class [\w./-]+",
-    re.DOTALL,
+_FILTER = (
+    r"(?s)[\w.-]+@\w+|(ExternalAuth on )?[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+"
+    r"|(Ingress|Gateway)Class [\w./-]+"
 )
-_TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
+_TUNNEL = readers.matching(r"([a-z0-9-]+/)?[^/]+")
 _READERS: Mapping[str, readers.Reader[Any]] = {
-    "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
+    "gateway": readers.matching(r"[a-z0-9*?-]+/[a-z0-9*?.-]+", longest=317),
     "tunnel": lambda value: _TUNNEL(readers.with_commas(value)),
     "target": readers.one_of(GatewayTarget),
-    "service": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+")),
+    "service": readers.matching(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+"),
     "scheme": readers.one_of(Scheme),
     "status": readers.one_of(StatusCheck),
     "trusted": readers.list_of(readers.matching(_FILTER, longest=65536)),
@@ -137,8 +135,8 @@ class ControllerEntry(NamedTuple):
 
 
 _OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
-    "class": readers.matching(re.compile(r"[A-Za-z0-9][A-Za-z0-9._/-]*")),
-    "service": readers.matching(re.compile(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+")),
+    "class": readers.matching(r"[A-Za-z0-9][A-Za-z0-9._/-]*"),
+    "service": readers.matching(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+"),
     "tunnel": _READERS["tunnel"],
     "scheme": _READERS["scheme"],
     "trusted": _READERS["trusted"],
@@ -169,14 +167,14 @@ _NAMESPACES = "namespace names, as a list or separated by commas"
 OWN_NAMESPACE = "."
 
 # A pattern also has to match the classes of the legacy annotation, which need not be object names.
-_CLASS = readers.matching(re.compile(r"[A-Za-z0-9*?._/-]*"))
-_CLASS_SUFFIX = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?"))
-_STACK = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?"))
-_CLUSTER_ID = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?"), longest=64)
-_DIGEST = readers.matching(re.compile(r"([0-9a-f]+(,[0-9a-f]+)*)?"), longest=4096)
-_STACK_ID = readers.matching(re.compile(r"[0-9a-f]{8,32}"), longest=32)
-_NAMESPACE_PATTERN = readers.matching(re.compile(r"[a-z0-9*?-]+"), longest=63)
-_ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), longest=64)
+_CLASS = readers.matching(r"[A-Za-z0-9*?._/-]*")
+_CLASS_SUFFIX = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
+_STACK = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?")
+_CLUSTER_ID = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?", longest=64)
+_DIGEST = readers.matching(r"([0-9a-f]+(,[0-9a-f]+)*)?", longest=4096)
+_STACK_ID = readers.matching(r"[0-9a-f]{8,32}", longest=32)
+_NAMESPACE_PATTERN = readers.matching(r"[a-z0-9*?-]+", longest=63)
+_ORG = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?", longest=64)
 
 _NO_WATCHER = (
     "a component has no watcher. Remove this setting, or use pic watch with a stack of pic"

@@ -76,8 +76,11 @@ def tunnel_namespaces(settings: Settings) -> Sequence[str]:
     # domain of such a host depends on the organisation of its tunnel.
     if settings.tunnel_namespace is None:
         return ("",)
-    watched = watched_namespaces(settings)
-    searches = (tunnel_search(settings, namespace) for namespace in watched)
+    return _united(*(tunnel_search(settings, it) for it in watched_namespaces(settings)))
+
+
+def _united(*searches: Sequence[str]) -> Sequence[str]:
+    """Return each namespace of some lists once, or all if one of them stands for all."""
     places = tuple(dict.fromkeys(place for search in searches for place in search))
     return ("",) if "" in places else places
 
@@ -89,8 +92,7 @@ def gateway_namespaces(settings: Settings) -> Sequence[str]:
 
 
 def _listener_namespaces(settings: Settings) -> Sequence[str]:
-    places = tuple(dict.fromkeys((*watched_namespaces(settings), *gateway_namespaces(settings))))
-    return ("",) if "" in places else places
+    return _united(watched_namespaces(settings), gateway_namespaces(settings))
 
 
 def _has_gateways(settings: Settings) -> bool:

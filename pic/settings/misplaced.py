@@ -23,14 +23,14 @@ def problems(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
     if content.get("environment"):
         unread = "Pulumi takes settings from the ESC environments here, and pic cannot open them"
         yield ("environment",), f"environment: {unread}. Write the settings below config:"
-    for key, value in _config(content).items():
+    for key, value in config_of(content).items():
         if problem := _only_for_pulumi(key, value):
             yield (_CONFIG, key), problem
 
 
 def lost(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
     """Yield those of the problems for which a plain `pulumi up` does not get the setting either."""
-    config = _config(content)
+    config = config_of(content)
     for key, value in content.items():
         # Such as the anchor of a merge key.
         is_merged = isinstance(value, dict) and value and value.items() <= config.items()
@@ -54,7 +54,8 @@ def without_key(text: str) -> Iterator[tuple[int, str]]:
             yield number, f"{key} needs a colon and a space before its value: write {key}: VALUE"
 
 
-def _config(content: Mapping[str, object]) -> dict[str, object]:
+def config_of(content: Mapping[str, object]) -> dict[str, object]:
+    """Return what a stack file has below `config`."""
     config = content.get(_CONFIG)
     return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
 

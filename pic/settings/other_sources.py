@@ -22,10 +22,15 @@ _OWN_FILE = "Pulumi.yaml"
 _FLAGS = ("PULUMI_OPTION_CONFIG", "PULUMI_OPTION_CONFIG_FILE", "PULUMI_OPTION_CWD")
 
 
+def project_file_in(folder: Path) -> str:
+    """Return the name of the project file that Pulumi takes in a folder; empty if it has none."""
+    return next((name for name in PROJECT_FILES if (folder / name).is_file()), "")
+
+
 def in_project(root: Path, stack_file: str) -> Iterator[str]:
     """Yield a problem for each thing in the project file that gives Pulumi other settings."""
-    name = next((name for name in PROJECT_FILES if (root / name).is_file()), None)
-    if name is None:
+    name = project_file_in(root)
+    if not name:
         return
     try:
         project, lines = yaml_text.read_with_lines(root / name)

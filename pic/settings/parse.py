@@ -72,18 +72,14 @@ def parse(
         SettingsError: A key is unknown or a value is not allowed; the error lists every problem.
     """
     parsing = _Parsing(values, environment)
-    parsing.run()
-    settings = None if parsing.problems else Settings(**parsing.parsed)
-    if settings is None:
+    if parsing.problems:
         raise SettingsError(parsing.problems)
-    return settings, tuple(parsing.notices)
+    return Settings(**parsing.parsed), tuple(parsing.notices)
 
 
 def value_problems(values: Mapping[str, object]) -> list[str]:
     """Return what `parse` has against some values."""
-    parsing = _Parsing(values, {})
-    parsing.run()
-    return parsing.problems
+    return _Parsing(values, {}).problems
 
 
 def settings_table() -> list[tuple[str, str, str, str, str]]:
@@ -106,24 +102,21 @@ class _Parsing:
 
     def __init__(self, values: Mapping[str, object], environment: Mapping[str, str]) -> None:
         self._values = values
-        self._environment = environment
         # Any, because each value has the type of its own attribute in Settings.
         self.parsed: dict[str, Any] = {}
-        self.problems: list[str] = []
+        self.problems = list(filter(None, map(unknown_key, sorted(values))))
         self.notices: list[Notice] = []
-
-    def run(self) -> None:
-        self.problems.extend(filter(None, map(unknown_key, sorted(self._values))))
-        self.problems.extend(other_sources.in_environment(self._environment, self._values))
+        self.problems += other_sources.in_environment(environment, values)
         # The stack comes before the environment, so that a run on a laptop and a run in a pipeline
         # use the same values. A difference gets a notice.
         for row in FIELDS:
-            variable = next((name for name in row.environment if self._environment.get(name)), None)
-            if self._values.get(row.key) is not None:
-                self._from_stack(row, self._values[row.key], variable)
-            elif variable is not None:
+            variable = next((name for name in row.environment if environment.get(name)), None)
+            if (value := values.get(row.key)) is not None:
+                if self._read(row, value, "") and variable:
+                    self._compare(row, value, variable, environment[variable])
+            elif variable:
                 origin = "" if wording.setting(row.key) == variable else f" (from {variable})"
-                self._read(row, self._environment[variable], origin)
+                self._read(row, environment[variable], origin)
         if not capabilities(self.parsed.get("targets", ())).named_sites:
             self._refuse_names_of_sites()
         self._refuse_ambiguous_classes()
@@ -162,10 +155,6 @@ class _Parsing:
                 if name and not readers.is_object_name(name)
             )
 
-    def _from_stack(self, row: Field, value: object, variable: str | None) -> None:
-        if self._read(row, value, "") and variable is not None:
-            self._compare(row, value, variable)
-
     def _read(self, row: Field, value: object, origin: str) -> bool:
         try:
             self.parsed[row.attribute] = row.reader(value)
@@ -178,8 +167,7 @@ class _Parsing:
             return False
         return True
 
-    def _compare(self, row: Field, value: object, variable: str) -> None:
-        text = self._environment[variable]
+    def _compare(self, row: Field, value: object, variable: str, text: str) -> None:
         try:
             if row.key == "acknowledge":
                 # Approvals add up, or a used digest in the stack would hide each new one.

@@ -14,6 +14,7 @@ from pic.settings.kinds import (
     INGRESS,
     INGRESS_CLASS,
     NAMESPACE_KIND,
+    Kind,
     needed_kinds,
     optional_kinds,
     register_namespace,
@@ -63,13 +64,17 @@ def read_permissions(settings: Settings) -> Iterator[Permission]:
             yield Permission(kind.group, kind.plural, "list", kind.why, namespace)
     if namespace := register_namespace(settings):
         yield Permission("", "configmaps", "list", "to read the register", namespace)
-    yield from _namespace_permissions(settings)
-    yield from _endpoint_permissions(settings)
+    if not settings.namespaces:
+        yield _optional(NAMESPACE_KIND, "list")
+    for namespace in settings.namespaces:
+        yield _optional(NAMESPACE_KIND, "get", namespace)
+    for namespace in ENDPOINT_SLICES.needed_namespaces(settings):
+        yield _optional(ENDPOINT_SLICES, "list", namespace)
     yield from optional_permissions(settings)
     # The uid of kube-system identifies the cluster: it exists in every cluster and never changes.
     yield Permission("", "namespaces", "get", "to identify the cluster", name="kube-system")
     # With a fixed pic:resourceSchema, pic works without this permission for the whole cluster.
-    if _needs_crd(settings):
+    if settings.capabilities.objects and settings.resource_schema is ResourceSchema.AUTO:
         yield Permission(
             "apiextensions.k8s.io",
             "customresourcedefinitions",
@@ -79,20 +84,9 @@ def read_permissions(settings: Settings) -> Iterator[Permission]:
         )
 
 
-def _namespace_permissions(settings: Settings) -> Iterator[Permission]:
-    kind = NAMESPACE_KIND
+def _optional(kind: Kind, verb: str, namespace: str = "") -> Permission:
     why = f"optional, {kind.why}"
-    if not settings.namespaces:
-        yield Permission(kind.group, kind.plural, "list", why, optional=True)
-    for namespace in settings.namespaces:
-        yield Permission(kind.group, kind.plural, "get", why, namespace, optional=True)
-
-
-def _endpoint_permissions(settings: Settings) -> Iterator[Permission]:
-    kind = ENDPOINT_SLICES
-    why = f"optional, {kind.why}"
-    for namespace in kind.needed_namespaces(settings):
-        yield Permission(kind.group, kind.plural, "list", why, namespace, optional=True)
+    return Permission(kind.group, kind.plural, verb, why, namespace, optional=True)
 
 
 def optional_permissions(settings: Settings) -> Iterator[Permission]:
@@ -101,11 +95,6 @@ def optional_permissions(settings: Settings) -> Iterator[Permission]:
         why = f"optional, {_OF_PROXIES.get(kind.name, kind.why)}"
         for group, namespace in product(kind.groups, kind.optional_namespaces(settings)):
             yield Permission(group, kind.plural, "list", why, namespace, optional=True)
-
-
-def _needs_crd(settings: Settings) -> bool:
-    exposes = settings.capabilities.objects
-    return exposes and settings.resource_schema is ResourceSchema.AUTO
 
 
 def register_permissions(settings: Settings) -> Iterator[Permission]:

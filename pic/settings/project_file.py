@@ -8,7 +8,7 @@ from pic.core import wording, yaml_text
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.yaml_text import YamlError
 from pic.settings import pulumi_yaml
-from pic.settings.other_sources import PROJECT, PROJECT_FILES
+from pic.settings.other_sources import PROJECT, PROJECT_FILES, project_file_in
 from pic.settings.readers import describe
 
 NAME = "Pulumi.yaml"
@@ -59,7 +59,7 @@ def refreshes(root: Path) -> bool:
 
 
 def _option(root: Path, section: str, key: str) -> str:
-    name = next((it for it in PROJECT_FILES if (root / it).is_file()), NAME)
+    name = project_file_in(root) or NAME
     try:
         project: Any = yaml_text.read(root / name)
         return str(project[section][key] or "")

@@ -26,8 +26,7 @@ Reader = Callable[[object], T]
 LONGEST_DESCRIPTION = 80
 # The largest number that the pattern below accepts: nine digits.
 LARGEST = 999_999_999
-SHORTEST_DURATION = timedelta(seconds=1)
-LONGEST_DURATION = timedelta(days=30)
+SHORTEST_DURATION, LONGEST_DURATION = 1, 30 * 24 * 3600  # seconds
 
 BOOLEAN_WORDS = {
     **dict.fromkeys(("true", "yes", "on", "1"), True),
@@ -44,11 +43,10 @@ _SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
 # RFC 1123, as Kubernetes uses it for the names of namespaces (a label) and objects (a subdomain).
 _LABEL = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
 _STARRED = r"[a-z0-9*](?:[a-z0-9*-]{0,61}[a-z0-9*])?"
-_NAMESPACE = re.compile(_LABEL)
 _OBJECT_NAME = re.compile(rf"{_LABEL}(?:\.{_LABEL})*")
 # Clients take a name for an address if its last label has only digits.
-_DOMAIN = re.compile(rf"(?:{_LABEL}\.)*(?![0-9]+$){_LABEL}")
-_HOST_PATTERN = re.compile(rf"{_STARRED}(?:\.{_STARRED})*")
+_DOMAIN = rf"(?:{_LABEL}\.)*(?![0-9]+$){_LABEL}"
+_HOST_PATTERN = rf"{_STARRED}(?:\.{_STARRED})*"
 
 
 class InvalidValueError(ValueError):
@@ -109,30 +107,30 @@ def single_line(value: object) -> str:
     return text
 
 
-def matching(pattern: re.Pattern[str], longest: int = 253) -> Reader[str]:
+def matching(pattern: str, longest: int = 253) -> Reader[str]:
     """Return a reader of text that matches a pattern.
 
     Args:
-        pattern: Must match the whole text.
+        pattern: A regular expression that must match the whole text.
         longest: The largest number of characters; 253 is the limit for names in Kubernetes.
     """
 
     def read(value: object) -> str:
         text = plain_text(value)
-        if len(text) > longest or not pattern.fullmatch(text):
+        if len(text) > longest or not re.fullmatch(pattern, text):
             raise InvalidValueError
         return text
 
     return read
 
 
-def dns_name(pattern: re.Pattern[str]) -> Reader[str]:
+def dns_name(pattern: str) -> Reader[str]:
     """Return a reader of DNS names that lower-cases them and drops one trailing dot."""
     read = matching(pattern)
     return lambda value: read(plain_text(value).lower().removesuffix("."))
 
 
-namespace = matching(_NAMESPACE)
+namespace = matching(_LABEL)
 domain = dns_name(_DOMAIN)
 host_pattern = dns_name(_HOST_PATTERN)
 
@@ -144,7 +142,7 @@ def is_object_name(text: str) -> bool:
 
 def tunnel(value: object) -> str:
     """Read the name of a tunnel, or a list of sites, whose names may have capitals and spaces."""
-    return matching(re.compile(r"[^/]+"))(with_commas(value))
+    return matching(r"[^/]+")(with_commas(value))
 
 
 def with_commas(value: object) -> str:
@@ -163,14 +161,19 @@ def unless_empty(reader: Reader[T], empty: V) -> Reader[T | V]:
     return read
 
 
+def _converted(convert: Callable[[str], T], text: str) -> T:
+    """Convert a text, and take a `ValueError` for a value that is not allowed."""
+    try:
+        return convert(text)
+    except ValueError as error:
+        raise InvalidValueError from error
+
+
 def one_of(options: type[E]) -> Reader[E]:
     """Return a reader of the words of an enumeration; upper and lower case are the same."""
 
     def read(value: object) -> E:
-        try:
-            return options(plain_text(value).lower())
-        except ValueError as error:
-            raise InvalidValueError from error
+        return _converted(options, plain_text(value).lower())
 
     return read
 
@@ -219,15 +222,14 @@ def ratio(value: object) -> float:
 def duration(value: object) -> timedelta:
     """Read a duration in the notation of Go (`1h30m`), or a number of seconds."""
     seconds = _seconds(_number_text(value))
-    if not SHORTEST_DURATION.total_seconds() <= seconds <= LONGEST_DURATION.total_seconds():
+    if not SHORTEST_DURATION <= seconds <= LONGEST_DURATION:
         raise InvalidValueError
     return timedelta(seconds=seconds)
 
 
 def pause(value: object) -> timedelta:
     """Read a duration that may be zero."""
-    text = _number_text(value)
-    return timedelta() if text in ("0", "0s") else duration(value)
+    return timedelta() if _number_text(value) in ("0", "0s") else duration(value)
 
 
 def _seconds(text: str) -> float:
@@ -333,14 +335,11 @@ def parse_json(text: str) -> object:
     """
     try:
         # Python would silently take the last of two equal keys, and lose a rule of pic:hostPolicy.
-        value: object = json.loads(
-            text, object_pairs_hook=map_of_unique, parse_constant=_refuse_constant
-        )
+        return json.loads(text, object_pairs_hook=map_of_unique, parse_constant=_refuse_constant)
     except InvalidValueError:
         raise
     except (ValueError, RecursionError) as error:
         raise InvalidValueError("not valid JSON") from error
-    return value
 
 
 def _refuse_constant(text: str) -> NoReturn:
@@ -350,18 +349,12 @@ def _refuse_constant(text: str) -> NoReturn:
 
 def ipv4(value: object) -> str:
     """Read an IPv4 address."""
-    try:
-        return str(IPv4Address(plain_text(value)))
-    except ValueError as error:
-        raise InvalidValueError from error
+    return str(_converted(IPv4Address, plain_text(value)))
 
 
 def network(value: object) -> str:
     """Read an IP address, or a network such as 169.254.0.0/16."""
-    try:
-        return str(ip_network(plain_text(value)))
-    except ValueError as error:
-        raise InvalidValueError from error
+    return str(_converted(ip_network, plain_text(value)))
 
 
 def web_address(value: object) -> str:
@@ -390,11 +383,7 @@ def format_value(value: object) -> str:
         case Mapping():
             return ", ".join(f"{key}={item}" for key, item in sorted(value.items()))
         case timedelta():
-            return _format_duration(int(value.total_seconds()))
+            seconds = int(value.total_seconds())
+            return f"{seconds}s" if seconds % 60 else f"{seconds // 60}m"
         case _:
             return str(value)
-
-
-def _format_duration(seconds: int) -> str:
-    minutes, rest = divmod(seconds, 60)
-    return f"{seconds}s" if rest else f"{minutes}m"

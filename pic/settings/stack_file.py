@@ -114,7 +114,7 @@ class StackFile:
             SettingsError: The existing file cannot be read, or the file cannot be written.
         """
         content = self._content()[0] if self.path.exists() else {}
-        old = _config(content)
+        old = misplaced.config_of(content)
         new = {**old, **{f"{PREFIX}{key}": settings[key] for key in settings}}
         # Writing loses the comments in the file, so pic writes only if something changes.
         if new != old:
@@ -190,7 +190,7 @@ def _settings(
         # Releases took a key without a value as not set. For this one that would allow every
         # host, while `pulumi up` refuses the empty text that Pulumi makes of it.
         key.removeprefix(PREFIX): "" if (key, value) == (f"{PREFIX}hostPolicy", None) else value
-        for key, value in _config(content).items()
+        for key, value in misplaced.config_of(content).items()
         if key.startswith(PREFIX)
     }
     if wrong := dict(misplaced.problems(content)):
@@ -205,11 +205,6 @@ def _located(
 ) -> list[str]:
     found = sorted(((_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
     return [f"{where}:{line}: {problem}" for line, problem in found]
-
-
-def _config(content: Mapping[str, object]) -> dict[str, object]:
-    config = content.get("config")
-    return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
 
 
 def _line(path: KeyPath, lines: Mapping[KeyPath, int]) -> int:
