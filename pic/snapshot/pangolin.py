@@ -10,7 +10,7 @@ from itertools import chain
 from typing import assert_never
 
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
+from pic.core.json_values import Raw, integer, mapping, string_map, text
 from pic.model import names
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
@@ -27,6 +27,7 @@ from pic.model.plan import (
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.parse import deletion, identity
+from pic.snapshot.strict import list_field, map_field
 
 _LEAF: Raw = {}
 SCHEMA_TARGETS = Schema()
@@ -55,10 +56,10 @@ def live_resource(body: Raw) -> OperatorObject:
         MalformedError: A field has the wrong type, or the name is not legal.
     """
     namespace, name = identity(body)
-    metadata = mapping(body.get("metadata"), "metadata")
-    status = mapping(body.get("status"), "status")
-    spec = _spec(mapping(body.get("spec"), "spec"))
-    managers = sequence(metadata.get("managedFields"), "metadata.managedFields")
+    metadata = map_field(body, "metadata")
+    status = map_field(body, "status")
+    spec = _spec(map_field(body, "spec"))
+    managers = list_field(metadata, "metadata.managedFields")
     # One manager can have several entries: one for each operation and subresource.
     ours = [entry for entry in managers if _manager(entry) == FIELD_MANAGER]
     return OperatorObject(
@@ -81,9 +82,9 @@ def live_resource(body: Raw) -> OperatorObject:
 
 def _spec(body: Raw) -> Spec:
     single = body.get("target")
-    targets = [single] if single is not None else sequence(body.get("targets"), "spec.targets")
-    tunnel = mapping(body.get("tunnelRef"), "spec.tunnelRef")
-    http = mapping(body.get("httpConfig"), "spec.httpConfig")
+    targets = [single] if single is not None else list_field(body, "spec.targets")
+    tunnel = map_field(body, "spec.tunnelRef")
+    http = map_field(body, "spec.httpConfig")
     return Spec(
         enabled=_flag(body.get("enabled")),
         name=_optional(body.get("name")),
@@ -130,7 +131,7 @@ def _host(spec: Spec, full_domain: str) -> str:
 
 def _owners(metadata: Raw, namespace: str) -> Iterator[Owner]:
     """Yield the Ingresses that own an object, the controller first."""
-    items = sequence(metadata.get("ownerReferences"), "metadata.ownerReferences")
+    items = list_field(metadata, "metadata.ownerReferences")
     refs = [mapping(item, "metadata.ownerReferences[]") for item in items]
     for ref in sorted(refs, key=lambda ref: ref.get("controller") is not True):
         if ref.get("kind") in SOURCE_KINDS:
@@ -157,8 +158,8 @@ def _owned(entry: object) -> Iterator[str]:
 
     Two levels are enough: pic owns the fields of `httpConfig` one by one, and lists as a whole.
     """
-    fields = mapping(mapping(entry, "entry").get("fieldsV1"), "fieldsV1")
-    spec = mapping(fields.get("f:spec"), "fieldsV1.f:spec")
+    fields = map_field(mapping(entry, "entry"), "fieldsV1")
+    spec = map_field(fields, "fieldsV1.f:spec")
     for key, value in spec.items():
         name = key.removeprefix("f:")
         yield name
@@ -180,9 +181,9 @@ def crd_schema(crd: Raw) -> Schema:
     Raises:
         ClusterError: The CRD does not serve the version that pic writes.
     """
-    spec = mapping(crd.get("spec"), "spec")
+    spec = map_field(crd, "spec")
     # A CRD can list a version that it no longer serves.
-    for item in sequence(spec.get("versions"), "spec.versions"):
+    for item in list_field(spec, "spec.versions"):
         version = mapping(item, "spec.versions[]")
         if version.get("name") == VERSION and version.get("served") is True:
             return _schema(version)
@@ -194,22 +195,22 @@ def crd_schema(crd: Raw) -> Schema:
 
 def is_terminating(crd: Raw) -> bool:
     """Say whether Kubernetes is deleting the CRD, and with it every object."""
-    if deletion(mapping(crd.get("metadata"), "metadata")):
+    if deletion(map_field(crd, "metadata")):
         return True
-    status = mapping(crd.get("status"), "status")
-    conditions = sequence(status.get("conditions"), "status.conditions")
+    status = map_field(crd, "status")
+    conditions = list_field(status, "status.conditions")
     parsed = [mapping(condition, "status.conditions[]") for condition in conditions]
     return any(it.get("type") == "Terminating" and it.get("status") == "True" for it in parsed)
 
 
 def _schema(version: Raw) -> Schema:
     fields = _properties(_dig(version, "schema", "openAPIV3Schema", "properties", "spec"))
-    http = mapping(fields.get("httpConfig"), "httpConfig")
-    tunnel = _properties(mapping(fields.get("tunnelRef"), "tunnelRef"))
+    http = map_field(fields, "httpConfig")
+    tunnel = _properties(map_field(fields, "tunnelRef"))
     http_fields = _properties(http)
     return Schema(
         single_target="targets" not in fields and "target" in fields,
-        subdomain_optional="subdomain" not in sequence(http.get("required"), "required"),
+        subdomain_optional="subdomain" not in list_field(http, "required"),
         tunnel_namespace="namespace" in tunnel,
         protection={"sso", "blockAccess"} <= http_fields.keys(),
         domain_id="domainId" in http_fields,
@@ -217,7 +218,7 @@ def _schema(version: Raw) -> Schema:
 
 
 def _properties(schema: Raw) -> Raw:
-    return mapping(schema.get("properties"), "properties")
+    return map_field(schema, "properties")
 
 
 def _dig(body: Raw, *keys: str) -> Raw:

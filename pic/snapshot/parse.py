@@ -15,7 +15,6 @@ from pic.core.json_values import (
     Unquoted,
     integer,
     mapping,
-    maps,
     sequence,
     string_map,
     text,
@@ -43,6 +42,7 @@ from pic.model.operators import Organization, Tunnel
 from pic.planning.sources.foreign import foreign_annotations as foreign
 from pic.planning.sources.foreign.balancers import SOURCE_RANGES
 from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.strict import list_field, map_field, maps_field
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"
@@ -74,7 +74,7 @@ def identity(body: Raw, *, namespaced: bool = True) -> tuple[str, str]:
     Raises:
         MalformedError: One of them is not a legal name in Kubernetes.
     """
-    metadata = mapping(body.get("metadata"), "metadata")
+    metadata = map_field(body, "metadata")
     name, namespace = metadata.get("name"), metadata.get("namespace")
     if not isinstance(name, str) or not names.is_object_name(name):
         raise _illegal("metadata.name", name, "-.")
@@ -103,8 +103,8 @@ def ingress(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    head, spec = source(body, names.INGRESS), mapping(body.get("spec"), "spec")
-    rules = sequence(spec.get("rules"), "spec.rules")
+    head, spec = source(body, names.INGRESS), map_field(body, "spec")
+    rules = list_field(spec, "spec.rules")
     # The API server of version v1 refuses what only v1beta1 has. Kubernetes 1.22 removed v1beta1,
     # but files still use it. Objects in a listing bear no version.
     strict = body.get("apiVersion") == "networking.k8s.io/v1"
@@ -144,7 +144,7 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
     namespace, name = identity(body)
-    metadata = mapping(body.get("metadata"), "metadata")
+    metadata = map_field(body, "metadata")
     written = metadata.get("annotations")
     return partial(
         Ingress,
@@ -161,11 +161,11 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
 
 
 def _addresses(body: Raw) -> tuple[str, ...]:
-    status = mapping(body.get("status"), "status")
-    balancer = status and mapping(status.get("loadBalancer"), "loadBalancer")
+    status = map_field(body, "status")
+    balancer = status and map_field(status, "loadBalancer")
     if not balancer:
         return ()
-    items = [mapping(it, "an address") for it in sequence(balancer.get("ingress"), "ingress")]
+    items = [mapping(it, "an address") for it in list_field(balancer, "ingress")]
     return tuple(text(item[key]) for item in items for key in ("hostname", "ip") if item.get(key))
 
 
@@ -209,15 +209,15 @@ def deletion(metadata: Raw) -> Deletion | None:
     Raises:
         MalformedError: The finalizers are not a list.
     """
-    finalizers = sequence(metadata.get("finalizers"), "metadata.finalizers")
+    finalizers = list_field(metadata, "metadata.finalizers")
     since = metadata.get("deletionTimestamp")
     return None if since is None else Deletion(timestamp(since), tuple(map(text, finalizers)))
 
 
 def _rule(value: object, where: str, *, strict: bool) -> Rule:
     body = mapping(value, where)
-    http = mapping(body.get("http"), f"{where}.http")
-    paths = sequence(http.get("paths"), f"{where}.http.paths")
+    http = map_field(body, f"{where}.http")
+    paths = list_field(http, f"{where}.http.paths")
     parsed = [_path(it, f"{where}.http.paths[{at}]", strict=strict) for at, it in enumerate(paths)]
     return Rule(text(body.get("host")), tuple(parsed))
 
@@ -243,7 +243,7 @@ def _backend(value: object, where: str, *, strict: bool) -> IngressBackend | Non
         raise MalformedError(f"{where} has {old[0]}, {_NOT_IN_V1}: {remedy}")
     if "serviceName" in body and not strict:
         return ServiceBackend(text(body.get("serviceName")), _int_or_name(body.get("servicePort")))
-    ref = mapping(body.get("service"), f"{where}.service")
+    ref = map_field(body, f"{where}.service")
     return ServiceBackend(text(ref.get("name")), _port(ref.get("port"), where)) if ref else None
 
 
@@ -270,7 +270,7 @@ def ingress_class(body: Raw) -> IngressClass:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
     _, name = identity(body, namespaced=False)
-    metadata = mapping(body.get("metadata"), "metadata")
+    metadata = map_field(body, "metadata")
     annotations = string_map(metadata.get("annotations"), "metadata.annotations")
     is_default = annotations.get(DEFAULT_CLASS) == "true"
     return IngressClass(name, is_default, word(body, "spec", "controller"))
@@ -283,10 +283,10 @@ def service(body: Raw) -> Service:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
     namespace, name = identity(body)
-    spec = mapping(body.get("spec"), "spec")
-    ports = sequence(spec.get("ports"), "spec.ports")
-    metadata = mapping(body.get("metadata"), "metadata")
-    labels = mapping(metadata.get("labels"), "metadata.labels")
+    spec = map_field(body, "spec")
+    ports = list_field(spec, "spec.ports")
+    metadata = map_field(body, "metadata")
+    labels = map_field(metadata, "metadata.labels")
     addresses = (text(spec.get("clusterIP")), *_addresses(body))
     return Service(
         namespace,
@@ -322,7 +322,7 @@ def port_source(body: Raw) -> Ingress:
 
     head = source(body, names.SERVICE)
     entries = port_lists.read(head.keywords["annotations"])
-    ranges = mapping(body.get("spec"), "spec").get(SOURCE_RANGES.removeprefix("spec."))
+    ranges = map_field(body, "spec").get(SOURCE_RANGES.removeprefix("spec."))
     allowed = ",".join(map(text, sequence(ranges, SOURCE_RANGES)))
     return head(
         rules=PortRules(" ".join(entry.host for entry in entries if entry.host)),
@@ -354,8 +354,8 @@ def tunnel(body: Raw) -> Tunnel:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
     namespace, name = identity(body)
-    spec, status = mapping(body.get("spec"), "spec"), mapping(body.get("status"), "status")
-    ref = mapping(spec.get("organizationRef"), "spec.organizationRef")
+    spec, status = map_field(body, "spec"), map_field(body, "status")
+    ref = map_field(spec, "spec.organizationRef")
     key = (text(ref.get("namespace")) or namespace, text(ref.get("name")))
     return Tunnel(namespace, name, key if key[1] else None, text(status.get("status")))
 
@@ -367,11 +367,11 @@ def organization(body: Raw) -> Organization:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
     namespace, name = identity(body)
-    status = mapping(body.get("status"), "status")
+    status = map_field(body, "status")
     # Domains are compared with normalised hosts, which are in lower case without a trailing dot.
     verified = {
         text(item.get("baseDomain")).lower().removesuffix("."): text(item.get("domainId"))
-        for item in maps(status.get("domains"), "status.domains")
+        for item in maps_field(status, "status.domains")
         if item.get("verified") is True
     }
     verified.pop("", None)
@@ -386,8 +386,8 @@ def namespace(body: Raw) -> Namespace:
         MalformedError: A field has the wrong type, or the name is not legal.
     """
     _, name = identity(body, namespaced=False)
-    metadata = mapping(body.get("metadata"), "metadata")
-    phase = text(mapping(body.get("status"), "status").get("phase"))
+    metadata = map_field(body, "metadata")
+    phase = text(map_field(body, "status").get("phase"))
     labels = string_map(metadata.get("labels"), "metadata.labels")
     # Its finalizers are in its spec: Kubernetes removes them when the namespace is empty.
     return Namespace(name, phase != NOT_FOUND, deletion(metadata), labels)

@@ -23,6 +23,7 @@ from pic.model.published import (
 )
 from pic.model.resource_id import ResourceId
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.strict import list_field, map_field
 
 T = TypeVar("T")
 _MARK = "pic-"  # how the niceId of a resource begins that a stack of pic made
@@ -107,13 +108,13 @@ def _silent(value: object) -> Unanswered | None:
 
 
 def _published(body: Raw) -> Published:
-    providers = {key: text(it) for key, it in mapping(body.get("providers"), "providers").items()}
+    providers = {key: text(it) for key, it in map_field(body, "providers").items()}
     return Published(
         text(body.get("url")),
         text(body.get("org")),
         _rows(body, "sites", _site),
         _rows(body, "domains", _domain),
-        tuple(map(_read_resource, sequence(body.get("resources"), "resources"))),
+        tuple(map(_read_resource, list_field(body, "resources"))),
         members=_read_members(body) if "roles" in body else None,
         private_asked="privateUnread" in body,
         private_unread=text(body.get("privateUnread")),
@@ -125,7 +126,7 @@ def _published(body: Raw) -> Published:
 
 
 def _read_members(body: Raw) -> Members:
-    unread = mapping(body.get("unread"), "unread")
+    unread = map_field(body, "unread")
     parts = {part: text(unread[part]) for part in ("roles", "users") if part in unread}
     return Members(_rows(body, "roles", _role), _rows(body, "users", _user), parts)
 
@@ -175,7 +176,7 @@ def _read_resource(value: object) -> PublicResource:
         _known(body.get("sso")),
         _rows(body, "targets", _target),
         _known(body.get("whitelist", False)),
-        locks=frozenset(it for it in LOCKS if it in sequence(body.get("locks"), "locks")),
+        locks=frozenset(it for it in LOCKS if it in list_field(body, "locks")),
         http=body.get("http") is not False,
         certificate=body.get("certificate") is True,
         blocked=_known(body.get("block")),

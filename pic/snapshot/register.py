@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.model import access, bucket_data, names, unmanaged
 from pic.model.bucket_data import HEAD, usual_name
 from pic.model.plan import Family
@@ -28,6 +28,7 @@ from pic.model.register import (
     RegisterStatus,
     bucket_of,
 )
+from pic.snapshot.strict import list_field, map_field
 
 T = TypeVar("T")
 KNOWN = "_organisation"
@@ -101,7 +102,7 @@ def _is_exposed(value: object) -> bool:
 def labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, str, Raw]]:
     """Yield the stack, the bucket and the body of each ConfigMap. A missing label is empty."""
     for body in config_maps:
-        labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
+        labels = map_field(map_field(body, "metadata"), "labels")
         yield text(labels.get(names.STACK_LABEL)), text(labels.get(names.BUCKET_LABEL)), body
 
 
@@ -220,7 +221,7 @@ def _belongs(key: str, digit: str) -> bool:
 
 def data_of(config_map: Raw) -> Raw:
     """Return the data of a ConfigMap, or raise a `MalformedError`."""
-    return mapping(config_map.get("data"), "data")
+    return map_field(config_map, "data")
 
 
 def _words(value: Raw, key: str) -> tuple[str, ...]:
@@ -254,20 +255,18 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         gone=text(value.get("gone")),
         gone_by=_gone_by(value),
         spec_hash=text(value.get("form")),
-        access=access.from_json(
-            {**mapping(value.get("access"), "access"), **mapping(packed, "access")}
-        ),
+        access=access.from_json({**map_field(value, "access"), **mapping(packed, "access")}),
         tenants=_words(value, "tenants"),
         shared=_words(value, "shared"),
         moved_from=text(value.get("movedFrom")),
-        role_ids=tuple(integer(it) or 0 for it in sequence(value.get("roleIds"), "roleIds")),
-        unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),
+        role_ids=tuple(integer(it) or 0 for it in list_field(value, "roleIds")),
+        unmanaged=unmanaged.from_json(map_field(value, "unmanaged")),
         withheld=value.get("withheld") is True,
         login_by_default=value.get("loginByDefault") is True,
         former_uid=text(value.get("formerUid")),
         gateways=_words(value, "gateways"),
-        proxy=_proxy(mapping(value.get("proxy"), "proxy")),
-        last_move=_last_move(mapping(value.get("lastMove"), "lastMove")),
+        proxy=_proxy(map_field(value, "proxy")),
+        last_move=_last_move(map_field(value, "lastMove")),
         held=_words(value, "held"),
     )
 
@@ -277,8 +276,8 @@ def _proxy(value: Raw) -> ProxyEntry | None:
         return None
     return ProxyEntry(
         text(value.get("address")),
-        tuple(map(text, sequence(value.get("logins"), "logins"))),
-        tuple(map(text, sequence(value.get("filters"), "filters"))),
+        tuple(map(text, list_field(value, "logins"))),
+        tuple(map(text, list_field(value, "filters"))),
         _words(value, "public"),
         _words(value, "sources"),
         _words(value, "protected"),

@@ -8,8 +8,6 @@ from pic.core.json_values import (
     Raw,
     integer,
     mapping,
-    maps,
-    sequence,
     string_map,
     text,
 )
@@ -17,6 +15,7 @@ from pic.model.ingress import Allowed, From, Gateway, Grant, Listener, ParentRef
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
 from pic.snapshot import parse
 from pic.snapshot.loose import kind_of
+from pic.snapshot.strict import list_field, map_field, maps_field
 
 _BAD = {"Accepted": "False", "Programmed": "False", "Conflicted": "True"}
 # A tunnel needs no load balancer. Older versions of Cilium report its lack as ListenersNotReady,
@@ -38,11 +37,11 @@ _OPERATORS = {
 
 def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
     """Parse a Gateway, or what a ListenerSet has in common with one."""
-    spec, status = mapping(body.get("spec"), "spec"), mapping(body.get("status"), "status")
-    states = {text(it.get("name")): it for it in maps(status.get("listeners"), "status.listeners")}
-    listeners = maps(spec.get("listeners"), "spec.listeners")
-    addresses = maps(status.get("addresses"), "status.addresses")
-    conditions = maps(status.get("conditions"), "conditions")
+    spec, status = map_field(body, "spec"), map_field(body, "status")
+    states = {text(it.get("name")): it for it in maps_field(status, "status.listeners")}
+    listeners = maps_field(spec, "spec.listeners")
+    addresses = maps_field(status, "status.addresses")
+    conditions = maps_field(status, "conditions")
     # Cilium leaves its listeners pending until the Gateway has an address.
     lacks_address = any(_is_unprogrammed(it, _WITHOUT_ADDRESS) for it in conditions)
     tolerated = ("Pending", *_WITHOUT_ADDRESS) if lacks_address else ()
@@ -52,7 +51,7 @@ def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
             _listener(it, states.get(text(it.get("name")), {}), tolerated) for it in listeners
         ),
         parent=None,
-        allowed=_allowed(mapping(spec.get("allowedListeners"), "allowedListeners"), From.NONE),
+        allowed=_allowed(map_field(spec, "allowedListeners"), From.NONE),
         has_status=not all(map(_is_default, conditions)),
         trouble=_trouble(status, _WITHOUT_ADDRESS),
         addresses=tuple(text(it.get("value")) for it in addresses),
@@ -62,14 +61,14 @@ def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
 def listener_set(body: Raw) -> Gateway:
     """Parse a ListenerSet."""
     parsed = gateway(body, LISTENER_SET)
-    parent = mapping(mapping(body.get("spec"), "spec").get("parentRef"), "spec.parentRef")
+    parent = map_field(map_field(body, "spec"), "spec.parentRef")
     return parsed._replace(parent=parent_ref(parent, parsed.source.namespace))
 
 
 def grant(body: Raw) -> Grant:
     """Parse a ReferenceGrant, of version v1 or v1beta1."""
-    spec = mapping(body.get("spec"), "spec")
-    origins, targets = maps(spec.get("from"), "spec.from"), maps(spec.get("to"), "spec.to")
+    spec = map_field(body, "spec")
+    origins, targets = maps_field(spec, "spec.from"), maps_field(spec, "spec.to")
     return Grant(
         parse.identity(body)[0],
         frozenset(text(it.get("namespace")) for it in origins if kind_of(it) == HTTP_ROUTE),
@@ -109,7 +108,7 @@ def _is_unprogrammed(body: Raw, reasons: tuple[str, ...]) -> bool:
 
 
 def _trouble(status: Raw, tolerated: tuple[str, ...]) -> str:
-    for it in maps(status.get("conditions"), "conditions"):
+    for it in maps_field(status, "conditions"):
         is_bad = _BAD.get(text(it.get("type"))) == text(it.get("status")).title()
         if is_bad and not _is_unprogrammed(it, tolerated):
             return condition(it)
@@ -117,8 +116,8 @@ def _trouble(status: Raw, tolerated: tuple[str, ...]) -> str:
 
 
 def _listener(body: Raw, status: Raw, tolerated: tuple[str, ...]) -> Listener:
-    allowed = mapping(body.get("allowedRoutes"), "allowedRoutes")
-    kinds = [kind_of(it) for it in maps(allowed.get("kinds"), "allowedRoutes.kinds")]
+    allowed = map_field(body, "allowedRoutes")
+    kinds = [kind_of(it) for it in maps_field(allowed, "allowedRoutes.kinds")]
     return Listener(
         name=text(body.get("name")),
         port=integer(body.get("port")),
@@ -131,7 +130,7 @@ def _listener(body: Raw, status: Raw, tolerated: tuple[str, ...]) -> Listener:
 
 
 def _allowed(body: Raw, default: From) -> Allowed:
-    namespaces = mapping(body.get("namespaces"), "namespaces")
+    namespaces = map_field(body, "namespaces")
     origin = text(namespaces.get("from")) or default
     if origin not in tuple(From):
         raise MalformedError(f"namespaces.from {origin!r} is not one of {', '.join(From)}")
@@ -148,7 +147,7 @@ def selector(body: Raw) -> tuple[Requirement, ...]:
     labels = string_map(body.get("matchLabels"), "matchLabels")
     return (
         *(Requirement(key, (value,)) for key, value in sorted(labels.items())),
-        *map(_requirement, maps(body.get("matchExpressions"), "matchExpressions")),
+        *map(_requirement, maps_field(body, "matchExpressions")),
     )
 
 
@@ -157,5 +156,5 @@ def _requirement(body: Raw) -> Requirement:
     if operator not in _OPERATORS:
         raise MalformedError(f"operator {operator!r} is not one of {', '.join(_OPERATORS)}")
     has_values, negated = _OPERATORS[operator]
-    values = tuple(map(text, sequence(body.get("values"), "values")))
+    values = tuple(map(text, list_field(body, "values")))
     return Requirement(text(body.get("key")), values if has_values else None, negated)

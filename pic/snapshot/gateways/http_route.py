@@ -28,6 +28,7 @@ from pic.snapshot import parse
 from pic.snapshot.gateways.gateway import condition, parent_ref
 from pic.snapshot.loose import kind_of, maps_at
 from pic.snapshot.proxies.route_rules import proxy_rule
+from pic.snapshot.strict import list_field, map_field, maps_field
 
 _PATH_TYPES = {
     "PathPrefix": PathType.PREFIX,
@@ -56,11 +57,11 @@ def route(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    head, spec = parse.source(body, names.HTTP_ROUTE), mapping(body.get("spec"), "spec")
+    head, spec = parse.source(body, names.HTTP_ROUTE), map_field(body, "spec")
     namespace = head.keywords["namespace"]
-    hostnames = [text(it) for it in sequence(spec.get("hostnames"), "spec.hostnames")]
-    parents = [parent_ref(it, namespace) for it in maps(spec.get("parentRefs"), "spec.parentRefs")]
-    written = maps(spec.get("rules"), "spec.rules") or [{}]
+    hostnames = [text(it) for it in list_field(spec, "spec.hostnames")]
+    parents = [parent_ref(it, namespace) for it in maps_field(spec, "spec.parentRefs")]
+    written = maps_field(spec, "spec.rules") or [{}]
     rules = [
         _RuleReader(f"spec.rules[{at}]", namespace).read(rule)
         for at, rule in enumerate(written)
@@ -75,19 +76,19 @@ def route(body: Raw) -> Ingress:
 
 
 def _status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
-    status = mapping(body.get("status"), "status")
+    status = map_field(body, "status")
     if parse.PROPOSED in status:
         return None
-    generation = integer(mapping(body.get("metadata"), "metadata").get("generation")) or 0
+    generation = integer(map_field(body, "metadata").get("generation")) or 0
     return tuple(
         Acceptance(
-            parent_ref(mapping(entry.get("parentRef"), "parentRef"), namespace),
+            parent_ref(map_field(entry, "parentRef"), namespace),
             "" if text(it.get("status")).lower() == "true" else condition(it),
             # Some controllers do not say which generation they have seen.
             stale=(integer(it.get("observedGeneration")) or generation) < generation,
         )
-        for entry in maps(status.get("parents"), "status.parents")
-        for it in maps(entry.get("conditions"), "conditions")
+        for entry in maps_field(status, "status.parents")
+        for it in maps_field(entry, "conditions")
         if it.get("type") == "Accepted"
     )
 
@@ -154,7 +155,7 @@ class _RuleReader:
 
     def path(self, match: Raw, where: str, backends: Sequence[ServiceBackend]) -> IngressPath:
         self.only(match, ("path",), where)
-        path = mapping(match.get("path"), f"{where}.path")
+        path = map_field(match, f"{where}.path")
         kind = _PATH_TYPES.get(text(path.get("type")) or "PathPrefix")
         needs_prefix = self.rewrite is not None and self.rewrite.kind == "prefix"
         if kind is None:
@@ -210,7 +211,7 @@ class _RuleReader:
         self.host_header = text(body.get("hostname")) or None
         if self.host_header and not names.is_object_name(self.host_header):
             self.unsupported.append(f"{where}.hostname")
-        if path := mapping(body.get("path"), f"{where}.path"):
+        if path := map_field(body, f"{where}.path"):
             name, kind = _REWRITES.get(text(path.get("type")), ("", ""))
             self.rewrite = Rewrite(text(path.get(name)) or "/", kind)
             if not kind or not _NEW_PATH.fullmatch(self.rewrite.path):
@@ -220,7 +221,7 @@ class _RuleReader:
         # And of `remove`, they have only whether it lists anything.
         listed = None if isinstance(body.get("remove"), bool) else body.get("remove")
         self.only(body, ("set", "add", "remove") if listed else ("set", "add"), where)
-        rows = [*maps(body.get("set"), f"{where}.set"), *maps(body.get("add"), f"{where}.add")]
+        rows = [*maps_field(body, f"{where}.set"), *maps_field(body, f"{where}.add")]
         removed = {text(it).lower(): text(it) for it in sequence(listed, f"{where}.remove")}
         problems = _header_problems(lines := access.header_lines(rows), removed.values())
         self.unsupported += (f"{where} ({problem})" for problem in problems)

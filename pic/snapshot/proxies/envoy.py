@@ -6,10 +6,11 @@ The projection has dropped the harmless fields, so a field that is left over is 
 
 from collections.abc import Iterator
 
-from pic.core.json_values import Raw, mapping, maps, sequence, text
+from pic.core.json_values import Raw, mapping, text
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind, coarse_ranges
 from pic.settings.kinds import POLICY_LOGINS
 from pic.snapshot.loose import part, word
+from pic.snapshot.strict import list_field, map_field, maps_field
 
 _TARGETING = ("targetRef", "targetRefs", "targetSelectors")
 _ADDRESS_HEADERS = ("forwarded", "-ip", "address", "country", "internal")
@@ -31,7 +32,7 @@ def security(spec: Raw, title: str) -> Iterator[Filter]:
 
 def client_traffic(spec: Raw, title: str) -> Iterator[Filter]:
     """Yield the filters of a ClientTrafficPolicy."""
-    written = mapping(spec.get("tls"), "spec.tls").get("clientValidation")
+    written = map_field(spec, "spec.tls").get("clientValidation")
     if written is not None:
         validation = mapping(written, "spec.tls.clientValidation")
         default = "VerifyIfGiven" if validation.get("optional") is True else "RequireAndVerify"
@@ -48,12 +49,12 @@ def unknown_fields(spec: Raw, title: str, *known: str) -> Iterator[Filter]:
 
 
 def _authorization(body: Raw, title: str) -> Iterator[Filter]:
-    rules = maps(body.get("rules"), "spec.authorization.rules")
+    rules = maps_field(body, "spec.authorization.rules")
     allowing = [it for it in rules if it.get("action") == "Allow"]
     # Without a default action, the policy denies.
     if body.get("defaultAction") == "Allow" and allowing == rules:
         return
-    lists = [sequence(part(it, "principal").get("clientCIDRs"), "clientCIDRs") for it in allowing]
+    lists = [list_field(part(it, "principal"), "clientCIDRs") for it in allowing]
     if any(lists):
         # If a visitor can also get in otherwise, the ranges do not say who is kept out.
         is_whole = all(lists) and body.get("defaultAction") != "Allow"
@@ -75,5 +76,5 @@ def _asks_for_identity(rule: Raw) -> bool:
         return False
     if any(rule[key] for key in rule.keys() - {"name", "action", "operation", "principal"}):
         return False
-    headers = [word(it, "name").lower() for it in maps(principal.get("headers"), "headers")]
+    headers = [word(it, "name").lower() for it in maps_field(principal, "headers")]
     return not any(sign in header for header in headers for sign in _ADDRESS_HEADERS)

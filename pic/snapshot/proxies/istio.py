@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator
 
-from pic.core.json_values import Raw, maps, sequence, text
+from pic.core.json_values import Raw, sequence, text
 from pic.model.proxies import Filter, FilterKind, coarse_ranges
 from pic.snapshot.loose import part
+from pic.snapshot.strict import maps_field
 
 # By action: the fields of a source, and the field of a condition, with the addresses that get in.
 _ADMITTING = {
@@ -20,7 +21,7 @@ def authorization(spec: Raw, title: str) -> Iterator[Filter]:
     Raises:
         MalformedError: A field has the wrong type.
     """
-    action, rules = text(spec.get("action")) or "ALLOW", maps(spec.get("rules"), "spec.rules")
+    action, rules = text(spec.get("action")) or "ALLOW", maps_field(spec, "spec.rules")
     has_catch_all = any(not any(rule.values()) for rule in rules)
     if action == "AUDIT" or (action == "ALLOW" and has_catch_all):
         return
@@ -40,11 +41,11 @@ def authorization(spec: Raw, title: str) -> Iterator[Filter]:
 
 
 def _sources(rule: Raw) -> list[Raw]:
-    return [part(it, "source") for it in maps(rule.get("from"), "from")]
+    return [part(it, "source") for it in maps_field(rule, "from")]
 
 
 def _names_hosts(rule: Raw) -> bool:
-    operations = (part(it, "operation") for it in maps(rule.get("to"), "to"))
+    operations = (part(it, "operation") for it in maps_field(rule, "to"))
     return any(it.get("hosts") or it.get("notHosts") for it in operations)
 
 
@@ -52,7 +53,7 @@ def _admitted(rule: Raw, action: str) -> list[str]:
     # CUSTOM picks the requests to check, as DENY picks those to refuse.
     of_source, of_condition = _ADMITTING.get(action, _ADMITTING["DENY"])
     lists = [source.get(key) for source in _sources(rule) for key in of_source]
-    conditions = maps(rule.get("when"), "when")
+    conditions = maps_field(rule, "when")
     lists += (
         it.get(of_condition) for it in conditions if it.get("key") in ("source.ip", "remote.ip")
     )

@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, mapping, maps, text
+from pic.core.json_values import MalformedError, Raw, text
 from pic.model.ingress import Gateway, Ingress, Requirement
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.settings import kinds
@@ -16,6 +16,7 @@ from pic.snapshot.loose import maps_at, part, word
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.projection import hashed, projected
 from pic.snapshot.proxies import envoy, istio
+from pic.snapshot.strict import map_field, maps_field
 
 _READERS: Mapping[str, Callable[[Raw, str], Iterable[Filter]]] = {
     kinds.POLICY: envoy.security,
@@ -52,17 +53,17 @@ def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyTarg
     Raises:
         MalformedError: A field has the wrong type, or a target lacks its kind or its name.
     """
-    namespace, spec = namespace_of(body), mapping(body.get("spec"), "spec")
-    one = mapping(spec.get("targetRef"), "spec.targetRef")
-    references = [it for it in (one, *maps(spec.get("targetRefs"), "spec.targetRefs")) if it]
+    namespace, spec = namespace_of(body), map_field(body, "spec")
+    one = map_field(spec, "spec.targetRef")
+    references = [it for it in (one, *maps_field(spec, "spec.targetRefs")) if it]
     found = [_named(it, kind, namespace) for it in references]
-    for terms in maps(spec.get("targetSelectors"), "spec.targetSelectors"):
+    for terms in maps_field(spec, "spec.targetSelectors"):
         places = {namespace}
         if word(terms, "namespaces", "from") in ("All", "Selector"):
             places.update(_granting(grants, kind, namespace))
         found += (PolicyTarget(word(terms, "kind"), it, selector=selector(terms)) for it in places)
     if kind == kinds.ISTIO_POLICY and not found:
-        pods = selector(mapping(spec.get("selector"), "spec.selector"))
+        pods = selector(map_field(spec, "spec.selector"))
         # The label `istio` marks pods that were deployed by hand, and may serve any Gateway.
         pods = tuple(it for it in pods if it.key != "istio")
         found.append(
@@ -129,7 +130,7 @@ class Policies:
         named = [PolicyTarget(it, namespace_of(body)) for it in every_kind]
         try:
             named = targets(kind, body, self._grants)
-            found = list(_READERS[kind](mapping(body.get("spec"), "spec"), title))
+            found = list(_READERS[kind](map_field(body, "spec"), title))
         except MalformedError as error:
             unknown = Filter(FilterKind.UNKNOWN, title, f"cannot be read ({error})")
             self._attach([unknown], named, body)

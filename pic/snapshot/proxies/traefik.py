@@ -6,7 +6,7 @@ A rule that cannot be parsed gets an unknown filter, so it affects only the host
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, maps, sequence, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.model.ingress import Middleware
 from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarse_ranges
@@ -16,6 +16,7 @@ from pic.snapshot.loose import maps_at, part, word
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.parse import identity
 from pic.snapshot.projection import hashed, projected
+from pic.snapshot.strict import list_field, map_field, maps_field
 
 _ALLOW_LISTS = ("ipAllowList", "ipWhiteList")
 
@@ -47,7 +48,7 @@ def middleware(body: Raw) -> Middleware:
     """
     namespace, name = identity(body)
     spec = part(body, "spec")
-    links = _middlewares(mapping(spec.get("chain"), "spec.chain"), namespace)
+    links = _middlewares(map_field(spec, "spec.chain"), namespace)
     chain = (
         it.name if "@" in it.name else f"{it.namespace}-{it.name}@kubernetescrd" for it in links
     )
@@ -86,11 +87,11 @@ def ingress_route(body: Raw) -> IngressRoute:
         ),
     )
     try:
-        maps(mapping(body.get("spec"), "spec").get("routes"), "spec.routes")
-        parents = maps(spec.get("parentRefs"), "spec.parentRefs")
+        maps_field(map_field(body, "spec"), "spec.routes")
+        parents = maps_field(spec, "spec.parentRefs")
         return replace(
             route,
-            entry_points=tuple(map(text, sequence(spec.get("entryPoints"), "spec.entryPoints"))),
+            entry_points=tuple(map(text, list_field(spec, "spec.entryPoints"))),
             parents=tuple(_reference(it, INGRESS_ROUTE, namespace) for it in parents),
         )
     except MalformedError as error:
@@ -106,7 +107,7 @@ def traefik_service(body: Raw) -> tuple[tuple[str, str], ProxyRule]:
     """
     namespace, name = identity(body)
     try:
-        services = list(_members(mapping(body.get("spec"), "spec")))
+        services = list(_members(map_field(body, "spec")))
         rule = _with_services(ProxyRule(), services, namespace)
     except MalformedError as error:
         rule = _broken(ProxyRule(), f"{TRAEFIK_SERVICE} {namespace}/{name}", error)
@@ -117,7 +118,7 @@ def _members(spec: Raw) -> Iterator[Raw]:
     for key in sorted(spec):
         where = f"spec.{key}"
         if key in ("weighted", "highestRandomWeight"):
-            yield from maps(mapping(spec[key], where).get("services"), f"{where}.services")
+            yield from maps_field(mapping(spec[key], where), f"{where}.services")
         elif key == "mirroring":
             # Visitors never get the answer of a mirror.
             yield mapping(spec[key], where)
@@ -132,7 +133,7 @@ def _rule(body: Raw, namespace: str, title: str) -> ProxyRule:
     rule = ProxyRule(expression=word(body, "match"), priority=integer(body.get("priority")) or 0)
     try:
         rule = replace(rule, extensions=_middlewares(body, namespace))
-        rule = _with_services(rule, maps(body.get("services"), "services"), namespace)
+        rule = _with_services(rule, maps_field(body, "services"), namespace)
     except MalformedError as error:
         return _broken(rule, title, error)
     return rule if rule.expression else _broken(rule, title, "a route has no match")
@@ -147,7 +148,7 @@ def _with_services(rule: ProxyRule, services: list[Raw], namespace: str) -> Prox
 
 
 def _middlewares(holder: Raw, namespace: str) -> tuple[Reference, ...]:
-    named = maps(holder.get("middlewares"), "middlewares")
+    named = maps_field(holder, "middlewares")
     return tuple(_reference(it, MIDDLEWARE, namespace) for it in named)
 
 

@@ -1,0 +1,25 @@
+"""Reads the maps and lists in objects whose schema pic knows. Compare `pic.snapshot.loose`.
+
+Each function takes a map, and the path by which an error names one of its fields, such as
+`spec.rules`. The last part of the path is the key. An absent field is empty, and one of another
+type raises a `MalformedError`.
+"""
+
+from collections.abc import Sequence
+
+from pic.core.json_values import Raw, mapping, maps, sequence
+
+
+def map_field(holder: Raw, path: str) -> Raw:
+    """Return a field that is a map."""
+    return mapping(holder.get(path.rpartition(".")[2]), path)
+
+
+def list_field(holder: Raw, path: str) -> Sequence[object]:
+    """Return a field that is a list."""
+    return sequence(holder.get(path.rpartition(".")[2]), path)
+
+
+def maps_field(holder: Raw, path: str) -> list[Raw]:
+    """Return a field that is a list of maps."""
+    return maps(holder.get(path.rpartition(".")[2]), path)
