@@ -4,7 +4,7 @@ The result lacks what only the pod has and no plan depends on: the ids of the cl
 the namespace of the register, the path of the certificate, and the timeout of the state's lock.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from urllib.parse import urlsplit
 
 from pic.core.errors import SettingsError
@@ -51,7 +51,7 @@ _CONFIG = "--config"
 _CLOUD = "app.pangolin.net"
 
 
-def settings_of(values: Mapping[str, object], release: str = "pic") -> dict[str, object]:
+def settings_of(values: Raw, release: str = "pic") -> dict[str, object]:
     """Return the unparsed settings that the pod runs with, without the prefix `pic:`.
 
     Args:

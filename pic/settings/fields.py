@@ -32,7 +32,15 @@ from pic.settings.field import (
     fields_of,
     setting,
 )
-from pic.settings.readers import InvalidValueError
+from pic.settings.readers import (
+    InvalidValueError,
+    list_of,
+    map_of,
+    matching,
+    one_of,
+    plain_text,
+    unless_empty,
+)
 from pic.settings.targets import Capabilities, TargetName, active, capabilities
 
 
@@ -83,15 +91,15 @@ _FILTER = (
     r"(?s)[\w.-]+@\w+|(ExternalAuth on )?[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+"
     r"|(Ingress|Gateway)Class [\w./-]+"
 )
-_TUNNEL = readers.matching(r"([a-z0-9-]+/)?[^/]+")
+_TUNNEL = matching(r"([a-z0-9-]+/)?[^/]+")
 _READERS: Mapping[str, readers.Reader[Any]] = {
-    "gateway": readers.matching(r"[a-z0-9*?-]+/[a-z0-9*?.-]+", longest=317),
+    "gateway": matching(r"[a-z0-9*?-]+/[a-z0-9*?.-]+", longest=317),
     "tunnel": lambda value: _TUNNEL(readers.with_commas(value)),
-    "target": readers.one_of(GatewayTarget),
-    "service": readers.matching(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+"),
-    "scheme": readers.one_of(Scheme),
-    "status": readers.one_of(StatusCheck),
-    "trusted": readers.list_of(readers.matching(_FILTER, longest=65536)),
+    "target": one_of(GatewayTarget),
+    "service": matching(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+"),
+    "scheme": one_of(Scheme),
+    "status": one_of(StatusCheck),
+    "trusted": list_of(matching(_FILTER, longest=65536)),
 }
 
 
@@ -135,8 +143,8 @@ class ControllerEntry(NamedTuple):
 
 
 _OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
-    "class": readers.matching(r"[A-Za-z0-9][A-Za-z0-9._/-]*"),
-    "service": readers.matching(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+"),
+    "class": matching(r"[A-Za-z0-9][A-Za-z0-9._/-]*"),
+    "service": matching(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+"),
     "tunnel": _READERS["tunnel"],
     "scheme": _READERS["scheme"],
     "trusted": _READERS["trusted"],
@@ -153,13 +161,13 @@ def _controller(value: object) -> ControllerEntry:
 
 _BOOLEAN = Values(readers.boolean, "true or false (also yes, no, on, off, 1, 0)")
 _WHOLE_NUMBER = Values(readers.whole_number, f"a whole number from 0 to {readers.LARGEST}")
-_OPTIONAL_NUMBER = Values(readers.unless_empty(readers.whole_number, None), _WHOLE_NUMBER.allowed)
+_OPTIONAL_NUMBER = Values(unless_empty(readers.whole_number, None), _WHOLE_NUMBER.allowed)
 _DURATION = Values(
     readers.duration, "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds"
 )
 _PATH = Values(readers.single_line, "a path")
 _URL = Values(
-    readers.unless_empty(readers.web_address, ""),
+    unless_empty(readers.web_address, ""),
     "an http or https URL without user, password and query",
 )
 _NAMESPACES = "namespace names, as a list or separated by commas"
@@ -167,14 +175,14 @@ _NAMESPACES = "namespace names, as a list or separated by commas"
 OWN_NAMESPACE = "."
 
 # A pattern also has to match the classes of the legacy annotation, which need not be object names.
-_CLASS = readers.matching(r"[A-Za-z0-9*?._/-]*")
-_CLASS_SUFFIX = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
-_STACK = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?")
-_CLUSTER_ID = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?", longest=64)
-_DIGEST = readers.matching(r"([0-9a-f]+(,[0-9a-f]+)*)?", longest=4096)
-_STACK_ID = readers.matching(r"[0-9a-f]{8,32}", longest=32)
-_NAMESPACE_PATTERN = readers.matching(r"[a-z0-9*?-]+", longest=63)
-_ORG = readers.matching(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?", longest=64)
+_CLASS = matching(r"[A-Za-z0-9*?._/-]*")
+_CLASS_SUFFIX = matching(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
+_STACK = matching(r"[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?")
+_CLUSTER_ID = matching(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?", longest=64)
+_DIGEST = matching(r"([0-9a-f]+(,[0-9a-f]+)*)?", longest=4096)
+_STACK_ID = matching(r"[0-9a-f]{8,32}", longest=32)
+_NAMESPACE_PATTERN = matching(r"[a-z0-9*?-]+", longest=63)
+_ORG = matching(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?", longest=64)
 
 _NO_WATCHER = (
     "a component has no watcher. Remove this setting, or use pic watch with a stack of pic"
@@ -183,19 +191,19 @@ _OF_PROVIDER = "the cluster is that of the Kubernetes provider"
 
 
 def _scheme(value: object) -> str:
-    return readers.one_of(Scheme)(value).value
+    return one_of(Scheme)(value).value
 
 
 def _digests(value: object) -> str:
     # Each place that approves something adds its own list.
-    places = readers.list_of(readers.list_of(readers.plain_text))(value)
+    places = list_of(list_of(plain_text))(value)
     return _DIGEST(",".join(dict.fromkeys(it for place in places for it in place)))
 
 
 def _unpublish(value: object) -> Unpublish:
     # YAML reads `off` as a boolean, which the Pulumi CLI hands on as text.
     is_false = value is False or value == "false"
-    return Unpublish.OFF if is_false else readers.one_of(Unpublish)(value)
+    return Unpublish.OFF if is_false else one_of(Unpublish)(value)
 
 
 # With this value of `pic:piholeTargetIp`, each record gets the address of its proxy.
@@ -208,21 +216,21 @@ def _target_ip(value: object) -> str:
 
 def _ingress_status(value: object) -> str:
     # As in _unpublish: YAML reads `off` as a boolean.
-    if value is False or readers.plain_text(value).lower() in ("", "off", "false"):
+    if value is False or plain_text(value).lower() in ("", "off", "false"):
         return ""
     try:
-        return str(ipaddress.ip_address(readers.plain_text(value)))
+        return str(ipaddress.ip_address(plain_text(value)))
     except ValueError:
         return readers.domain(value)
 
 
 def _tunnel_namespace(value: object) -> str:
-    text = readers.plain_text(value)
+    text = plain_text(value)
     return OWN_NAMESPACE if text == OWN_NAMESPACE else readers.namespace(text)
 
 
 def _host_or_port(value: object) -> str:
-    text = readers.plain_text(value)
+    text = plain_text(value)
     if ":" in text:
         return ports.single(text)
     try:
@@ -242,7 +250,7 @@ class Settings:
     ingress_classes: tuple[str, ...] = setting(
         ("pangolin", "pangolin-*"),
         Values(
-            readers.list_of(_CLASS, at_least=1),
+            list_of(_CLASS, at_least=1),
             "one or more class name patterns, where * and ? match, as a list or separated by"
             " commas",
         ),
@@ -251,7 +259,7 @@ class Settings:
     )
     namespaces: tuple[str, ...] = setting(
         (),
-        Values(readers.list_of(readers.namespace), _NAMESPACES),
+        Values(list_of(readers.namespace), _NAMESPACES),
         "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces."
         " pic also ignores objects of other namespaces in manifest files.",
         environment=("PIC_WATCH_NAMESPACES", "WATCH_NAMESPACE"),
@@ -279,7 +287,7 @@ class Settings:
     )
     tunnel_namespace: str | None = setting(
         None,
-        Values(readers.unless_empty(readers.namespace, None), "a namespace name"),
+        Values(unless_empty(readers.namespace, None), "a namespace name"),
         lambda: (
             "The namespace of the operator's tunnels. Only the platform team should create tunnels"
             " there. If it is not set, existing hosts keep their tunnels, and a new host needs a"
@@ -289,7 +297,7 @@ class Settings:
     tunnel_namespaces: tuple[str, ...] = setting(
         (),
         Values(
-            readers.list_of(_tunnel_namespace),
+            list_of(_tunnel_namespace),
             f'{_NAMESPACES}; "." is the namespace of the Ingress',
         ),
         lambda: (
@@ -314,7 +322,7 @@ class Settings:
     domains: tuple[str, ...] = setting(
         (),
         Values(
-            readers.list_of(readers.domain),
+            list_of(readers.domain),
             "DNS names without wildcards (Unicode names as xn--…), as a list or separated by"
             " commas",
         ),
@@ -325,7 +333,7 @@ class Settings:
     host_policy: Mapping[str, tuple[str, ...]] | None = setting(
         None,
         Values(
-            readers.map_of(readers.namespace, readers.list_of(readers.host_pattern)),
+            map_of(readers.namespace, list_of(readers.host_pattern)),
             "a map from namespace to host patterns such as app.example.com or *.example.com",
         ),
         "The hosts that each namespace may use. Once it is set, a namespace that it does not list"
@@ -336,18 +344,18 @@ class Settings:
     )
     resource_schema: ResourceSchema = setting(
         ResourceSchema.AUTO,
-        Values(readers.one_of(ResourceSchema), "auto, targets or target"),
+        Values(one_of(ResourceSchema), "auto, targets or target"),
         "The form of PangolinResource that pic writes. auto follows the installed CRD.",
     )
     path_routing: PathRouting = setting(
         PathRouting.WARN,
-        Values(readers.one_of(PathRouting), "warn or trusted"),
+        Values(one_of(PathRouting), "warn or trusted"),
         "Set it to trusted if your operator can send the paths of one host to different backends."
         " pic then stops warning about them.",
     )
     foreign_protection: ForeignProtection = setting(
         ForeignProtection.WARN,
-        Values(readers.one_of(ForeignProtection), "warn, hold or ignore"),
+        Values(one_of(ForeignProtection), "warn, hold or ignore"),
         "What pic does with a host that only another controller's annotations protect. warn"
         " exposes the host with a warning, hold does not expose a new host or path, and ignore"
         " exposes it silently. With hold, a new host also waits for every unknown annotation with"
@@ -362,7 +370,7 @@ class Settings:
     )
     tenants: Tenants = setting(
         Tenants.MANY,
-        Values(readers.one_of(Tenants), "many or one"),
+        Values(one_of(Tenants), "many or one"),
         lambda: (
             "With many, one namespace cannot take a host from another without approval. With one,"
             " hosts move freely between namespaces, which suits a cluster with a single team, such"
@@ -372,7 +380,7 @@ class Settings:
     )
     register_namespace: str = setting(
         "",
-        Values(readers.unless_empty(readers.namespace, ""), "a namespace name"),
+        Values(unless_empty(readers.namespace, ""), "a namespace name"),
         lambda: (
             "The namespace of the register, which is pic's record of which namespace owns which"
             " host. Only the platform team may write there. Empty means"
@@ -381,7 +389,7 @@ class Settings:
     )
     stack_id: str = setting(
         "",
-        Values(readers.unless_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
+        Values(unless_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
         lambda: (
             "An id that distinguishes this stack from other stacks with the same"
             f" name.{_set_by_init()}"
@@ -411,7 +419,7 @@ class Settings:
     ephemeral: tuple[str, ...] = setting(
         (),
         Values(
-            readers.list_of(_NAMESPACE_PATTERN),
+            list_of(_NAMESPACE_PATTERN),
             "namespace name patterns, where * and ? match, as a list or separated by commas",
         ),
         "The namespaces of preview environments. Hosts that pic removes there count towards no"
@@ -437,7 +445,7 @@ class Settings:
     )
     move_after: timedelta | None = setting(
         None,
-        Values(readers.unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
+        Values(unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
         lambda: (
             "How long the name of a removed host stays reserved for its namespace. The default is"
             f" 24h, or 0 if {wording.setting('tenants')} is one. pic remembers the host's"
@@ -463,7 +471,7 @@ class Settings:
     )
     cluster_id: str = setting(
         "",
-        Values(readers.unless_empty(_CLUSTER_ID, ""), "the uid of the namespace kube-system"),
+        Values(unless_empty(_CLUSTER_ID, ""), "the uid of the namespace kube-system"),
         lambda: f"The only cluster that this stack may change.{_set_by_init()}",
     )
     adopt: bool = setting(
@@ -474,7 +482,7 @@ class Settings:
     )
     adopt_from: str = setting(
         "",
-        Values(readers.unless_empty(_STACK, ""), "a stack name"),
+        Values(unless_empty(_STACK, ""), "a stack name"),
         "An earlier stack of this project. pic takes over its hosts. See state.md.",
         not_in_component=(
             "a component cannot take over a stack of pic. Keep that stack, or destroy it first"
@@ -507,7 +515,7 @@ class Settings:
     targets: tuple[TargetName, ...] = setting(
         (TargetName.PANGOLIN,),
         Values(
-            readers.list_of(readers.one_of(TargetName), at_least=1),
+            list_of(one_of(TargetName), at_least=1),
             "pangolin, pangolin-api and pihole, as a list or separated by commas; only one of the"
             " first two",
         ),
@@ -526,7 +534,7 @@ class Settings:
     )
     log_level: LogLevel = setting(
         LogLevel.INFO,
-        Values(readers.one_of(LogLevel), "debug, info, warn or error"),
+        Values(one_of(LogLevel), "debug, info, warn or error"),
         "How much pic logs.",
         environment=("PIC_LOG_LEVEL", "LOG_LEVEL"),
         not_in_component=(
@@ -609,7 +617,7 @@ class Settings:
     sources: tuple[SourceName, ...] = setting(
         (SourceName.INGRESS,),
         Values(
-            readers.list_of(readers.one_of(SourceName), at_least=1),
+            list_of(one_of(SourceName), at_least=1),
             "one or more of ingress and httproute, as a list or separated by commas",
         ),
         lambda: (
@@ -620,7 +628,7 @@ class Settings:
     gateways: tuple[GatewayEntry, ...] = setting(
         (),
         Values(
-            readers.list_of(_entry),
+            list_of(_entry),
             "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel,"
             " target (routes or gateway), service (name:port, only with target gateway), scheme"
             " (http or https), status (require or ignore) and trusted (only with target gateway; a"
@@ -632,7 +640,7 @@ class Settings:
     controllers: tuple[ControllerEntry, ...] = setting(
         (),
         Values(
-            readers.list_of(_controller),
+            list_of(_controller),
             "a list of maps with class, service (namespace/name:port), and optionally tunnel,"
             " scheme (http or https) and trusted (a list of middleware@provider, Kind"
             " namespace/name, annotation=value or IngressClass name)",
@@ -650,7 +658,7 @@ class Settings:
     )
     pangolin_org: str = setting(
         "",
-        Values(readers.unless_empty(_ORG, ""), "the id of an organisation in Pangolin"),
+        Values(unless_empty(_ORG, ""), "the id of an organisation in Pangolin"),
         "The organisation whose sites, base domains and resources pic uses, for the target"
         " pangolin-api.",
         environment=("PANGOLIN_ORG",),
@@ -678,7 +686,7 @@ class Settings:
     port_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
         Values(
-            readers.map_of(readers.namespace, readers.list_of(ports.span)),
+            map_of(readers.namespace, list_of(ports.span)),
             "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432,"
             " or to ranges with the lower port first, such as udp:5000-5010",
         ),
@@ -688,7 +696,7 @@ class Settings:
     take_over: tuple[str, ...] = setting(
         (),
         Values(
-            readers.list_of(_host_or_port),
+            list_of(_host_or_port),
             "hosts without wildcards, and single ports such as tcp:15432, as a list or separated"
             " by commas",
         ),
@@ -705,7 +713,7 @@ class Settings:
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(
         "",
-        Values(readers.unless_empty(_target_ip, ""), f"an IPv4 address, or {FROM_STATUS}"),
+        Values(unless_empty(_target_ip, ""), f"an IPv4 address, or {FROM_STATUS}"),
         "The address in DNS records, unless an annotation of the Ingress sets another one. With"
         " status, or without a value, a record gets the address of its ingress controller or"
         " Gateway.",
@@ -714,7 +722,7 @@ class Settings:
     pihole_allow_addresses: tuple[str, ...] = setting(
         (),
         Values(
-            readers.list_of(readers.network),
+            list_of(readers.network),
             "IP addresses and networks, as a list or separated by commas",
         ),
         "Loopback, link-local, multicast and unspecified addresses that DNS records may use. pic"
@@ -722,7 +730,7 @@ class Settings:
     )
     pihole_api: PiholeApi = setting(
         PiholeApi.V6,
-        Values(readers.one_of(PiholeApi), "v6 or dns-local"),
+        Values(one_of(PiholeApi), "v6 or dns-local"),
         "The Pi-hole API that pic uses.",
     )
     pihole_take_over: TakeOver = setting(
@@ -744,7 +752,7 @@ class Settings:
     )
     pihole_server_name: str = setting(
         "",
-        Values(readers.unless_empty(readers.domain, ""), "a DNS name such as pi.hole"),
+        Values(unless_empty(readers.domain, ""), "a DNS name such as pi.hole"),
         "The name in Pi-hole's certificate, when it differs from the name in the URL.",
     )
     pihole_insecure: bool = setting(

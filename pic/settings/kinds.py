@@ -226,6 +226,13 @@ _of_traefik = partial(
     twin_group="traefik.containo.us",
     optional=True,
 )
+_of_operator = partial(
+    Kind,
+    version=VERSION,
+    namespaces=tunnel_namespaces,
+    needed=_has_operator,
+    remedy=lambda: f"set {wording.setting('tunnelNamespace')}",
+)
 KINDS = (
     Kind(
         INGRESS,
@@ -259,27 +266,9 @@ KINDS = (
         namespaces=watched_namespaces,
         remedy=lambda: f"narrow {wording.setting('namespaces')}",
     ),
-    Kind(
-        TUNNEL,
-        PANGOLIN,
-        "pangolintunnels",
-        "to find the tunnels",
-        version=VERSION,
-        namespaces=tunnel_namespaces,
-        needed=_has_operator,
-        remedy=lambda: f"set {wording.setting('tunnelNamespace')}",
-    ),
+    _of_operator(TUNNEL, PANGOLIN, "pangolintunnels", "to find the tunnels"),
     # In the same namespaces as the tunnels, which refer to them.
-    Kind(
-        ORGANIZATION,
-        PANGOLIN,
-        "pangolinorganizations",
-        "to find the verified domains",
-        version=VERSION,
-        namespaces=tunnel_namespaces,
-        needed=_has_operator,
-        remedy=lambda: f"set {wording.setting('tunnelNamespace')}",
-    ),
+    _of_operator(ORGANIZATION, PANGOLIN, "pangolinorganizations", "to find the verified domains"),
     # In all namespaces: our objects remain where pic read Ingresses before pic:namespaces changed.
     Kind(
         RESOURCE,

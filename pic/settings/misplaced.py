@@ -2,8 +2,9 @@
 
 import difflib
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
+from pic.core.json_values import Raw
 from pic.core.yaml_text import KeyPath, odd_space
 from pic.settings.other_sources import PREFIX, PROJECT
 from pic.settings.parse import setting_named, unknown_key
@@ -17,7 +18,7 @@ _IN_TEXT = re.compile(rf"(?<!\S){PREFIX}(\w+)[:=]")
 _NO_KEY = re.compile(rf"\s*{PREFIX}(\w+)(?!.*:(\s|$))")
 
 
-def problems(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
+def problems(content: Raw) -> Iterator[tuple[KeyPath, str]]:
     """Yield the place of each such key, with what is wrong."""
     yield from lost(content)
     if content.get("environment"):
@@ -28,7 +29,7 @@ def problems(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
             yield (_CONFIG, key), problem
 
 
-def lost(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
+def lost(content: Raw) -> Iterator[tuple[KeyPath, str]]:
     """Yield those of the problems for which a plain `pulumi up` does not get the setting either."""
     config = config_of(content)
     for key, value in content.items():
@@ -54,7 +55,7 @@ def without_key(text: str) -> Iterator[tuple[int, str]]:
             yield number, f"{key} needs a colon and a space before its value: write {key}: VALUE"
 
 
-def config_of(content: Mapping[str, object]) -> dict[str, object]:
+def config_of(content: Raw) -> dict[str, object]:
     """Return what a stack file has below `config`."""
     config = content.get(_CONFIG)
     return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}

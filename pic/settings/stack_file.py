@@ -11,6 +11,7 @@ from pathlib import Path
 from pic.core import wording, yaml_text
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
+from pic.core.json_values import Raw
 from pic.core.yaml_text import KeyPath, YamlError
 from pic.settings import misplaced, other_sources, pulumi_yaml
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT
@@ -107,7 +108,7 @@ class StackFile:
         ]:
             raise SettingsError(problems)
 
-    def merge(self, settings: Mapping[str, object]) -> None:
+    def merge(self, settings: Raw) -> None:
         """Add settings to the file, and keep everything else in it.
 
         Raises:
@@ -117,11 +118,9 @@ class StackFile:
         old = misplaced.config_of(content)
         new = {**old, **{f"{PREFIX}{key}": settings[key] for key in settings}}
         # Writing loses the comments in the file, so pic writes only if something changes.
-        if new != old:
-            self._write({**content, "config": new})
-
-    def _write(self, content: Mapping[str, object]) -> None:
-        text = pulumi_yaml.dump(content)
+        if new == old:
+            return
+        text = pulumi_yaml.dump({**content, "config": new})
         try:
             self.path.parent.mkdir(exist_ok=True)
             self.path.write_text(text, encoding="utf-8")
@@ -183,9 +182,7 @@ def settings_in(text: str, where: str) -> dict[str, object]:
     return settings
 
 
-def _settings(
-    where: str, content: Mapping[str, object], lines: Mapping[KeyPath, int]
-) -> dict[str, object]:
+def _settings(where: str, content: Raw, lines: Mapping[KeyPath, int]) -> dict[str, object]:
     settings = {
         # Releases took a key without a value as not set. For this one that would allow every
         # host, while `pulumi up` refuses the empty text that Pulumi makes of it.

@@ -20,14 +20,12 @@ from pic.model.register import Register
 from pic.model.secrets import Secret
 from pic.model.servers import Server
 from pic.settings.kinds import (
-    BY_NAME,
     CONFIG_MAP,
     HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
     KINDS,
     NAMESPACE,
-    NAMESPACE_KIND,
     ORGANIZATION,
     RESOURCE,
     SERVICE,
@@ -41,7 +39,7 @@ from pic.snapshot import (
     register,
     unused,
 )
-from pic.snapshot.loose import group_of, part
+from pic.snapshot.loose import group_of, listed_kind, part
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
@@ -101,7 +99,7 @@ def from_documents(bodies: Iterable[Raw], schema: Schema) -> RawSnapshot:
     """Sort the objects of files by kind, and ignore kinds and API groups that pic does not read."""
     objects: dict[str, list[Raw]] = {}
     for body in bodies:
-        if _is_read(body):
+        if listed_kind(body):
             objects.setdefault(text(body.get("kind")), []).append(body)
     return RawSnapshot(objects, schema=schema)
 
@@ -202,12 +200,6 @@ def _with_namespace(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:
     """Count an object as being deleted if Kubernetes deletes its namespace, and so all in it."""
     deletion = parsed.going or deletions.get(parsed.namespace)
     return parsed if deletion is parsed.going else replace(parsed, going=deletion)
-
-
-def _is_read(body: Raw) -> bool:
-    kind = BY_NAME.get(text(body.get("kind")))
-    # A file of a namespace does not say whether the cluster is deleting it.
-    return kind not in (None, NAMESPACE_KIND) and kind.is_in(group_of(body))
 
 
 def _is_saved(resource: Raw) -> bool:

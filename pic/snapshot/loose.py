@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from pic.core.json_values import Raw, text
 from pic.model.names import GATEWAY_API
 from pic.model.notices import Ref
+from pic.settings.kinds import BY_NAME, NAMESPACE_KIND, Kind
 
 
 def part(value: object, *path: str) -> Raw:
@@ -18,6 +19,12 @@ def word(value: object, *path: str) -> str:
     """Return the text at a path of keys; an empty one if there is none."""
     found = part(value, *path[:-1]).get(path[-1])
     return found if isinstance(found, str) else ""
+
+
+def flag(holder: Raw, key: str) -> bool | None:
+    """Return the boolean at a key; None if there is none."""
+    found = holder.get(key)
+    return found if isinstance(found, bool) else None
 
 
 def maps_at(value: object, *path: str) -> Iterator[Raw]:
@@ -53,13 +60,24 @@ def _all_in(value: object) -> Iterator[object]:
 
 def ref_of(body: Raw) -> Ref:
     """Return the kind, the namespace and the name of an object."""
-    place = word(body, "metadata", "namespace"), word(body, "metadata", "name")
-    return Ref(text(body.get("kind")), *place)
+    return Ref(text(body.get("kind")), word(body, "metadata", "namespace"), name_of(body))
+
+
+def name_of(body: object) -> str:
+    """Return the name of an object; an empty one if it has none."""
+    return word(body, "metadata", "name")
 
 
 def group_of(body: Raw) -> str:
     """Return the API group of an object; that of the core group is empty."""
     return text(body.get("apiVersion")).rpartition("/")[0]
+
+
+def listed_kind(body: Raw) -> Kind | None:
+    """Return the row of `KINDS` for an object, whatever its version; None for another kind."""
+    kind = BY_NAME.get(text(body.get("kind")))
+    # A file of a namespace does not say whether the cluster is deleting it.
+    return kind if kind and kind is not NAMESPACE_KIND and kind.is_in(group_of(body)) else None
 
 
 def kind_of(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:

@@ -90,14 +90,14 @@ def _guards(values: Raw) -> Iterator[str]:
 def marked(sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]) -> Sequence[Ingress]:
     """Return the sources, each with what is misplaced on the objects that it uses."""
     found = {
-        _key(kind, body): Misplaced(next(iter(guards))[: annotations.MOST_SHOWN])
+        key_of(kind, body): Misplaced(next(iter(guards))[: annotations.MOST_SHOWN])
         for kind in (SERVICE, INGRESS_CLASS, NAMESPACE, LISTENER_SET)
         for body in objects.get(kind, ())
         if (guards := keys(body))
     }
     for body in objects.get(GATEWAY, ()):
         if stray := next(_stray(body), None):
-            found[_key(GATEWAY, body)] = stray
+            found[key_of(GATEWAY, body)] = stray
     if not found:
         return sources
     return [replace(it, misplaced=tuple(_said(it, found))) for it in sources]
@@ -121,7 +121,8 @@ def _used(source: Ingress) -> Iterator[_Key]:
             yield SERVICE, backend.namespace or source.namespace, backend.service
 
 
-def _key(kind: str, body: Raw) -> _Key:
+def key_of(kind: str, body: Raw) -> _Key:
+    """Return kind, namespace and name of an object, whether they are legal or not."""
     metadata = part(body, "metadata")
     namespace = text(metadata.get("namespace")) or "default"
     return kind, namespace if BY_NAME[kind].namespaced else "", text(metadata.get("name"))

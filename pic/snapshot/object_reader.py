@@ -8,9 +8,9 @@ from pic.core.json_values import MalformedError, Raw, text
 from pic.model import names
 from pic.model.ingress import UNLISTED, Ingress
 from pic.model.plan import Unreadable
-from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, INGRESS_ROUTE
+from pic.settings.kinds import HTTP_ROUTE, INGRESS, INGRESS_ROUTE
 from pic.snapshot import misplaced, parse
-from pic.snapshot.loose import part, word
+from pic.snapshot.loose import name_of, part, word
 
 T = TypeVar("T")
 
@@ -38,7 +38,7 @@ class ObjectReader:
         parsed: list[T] = []
         is_listed = True
         for body in self.objects[kind] if bodies is None else bodies:
-            if word(body, "metadata", "name") == UNLISTED and "spec" not in body:
+            if name_of(body) == UNLISTED and "spec" not in body:
                 is_listed = False
                 self.unreadable.append(_unreadable(kind, body, word(body, "problem")))
                 continue
@@ -65,16 +65,12 @@ class ObjectReader:
 
 def _unreadable(kind: str, body: Raw, problem: str) -> Unreadable:
     metadata = part(body, "metadata")
-    namespaced = BY_NAME[kind].namespaced
-    namespace = text(metadata.get("namespace")) or "default" if namespaced else ""
-    name = text(metadata.get("name"))
+    key = misplaced.key_of(kind, body)
     return Unreadable(
-        kind,
-        namespace,
-        name,
+        *key,
         problem,
         # Uid and age count although the rest cannot be read: an Ingress keeps its live hosts.
-        uid=text(metadata.get("uid")) or names.derived_uid(kind, namespace, name),
+        uid=text(metadata.get("uid")) or names.derived_uid(*key),
         created=parse.timestamp(metadata.get("creationTimestamp")),
         hosts=_legible_hosts(kind, part(body, "spec")),
     )

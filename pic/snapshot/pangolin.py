@@ -25,11 +25,11 @@ from pic.model.plan import (
     TunnelRef,
 )
 from pic.settings.parse import ResourceSchema, Settings
+from pic.snapshot.loose import flag
 from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.parse import deletion, identity
 from pic.snapshot.strict import list_field, map_field
 
-_LEAF: Raw = {}
 SCHEMA_TARGETS = Schema()
 SCHEMA_TARGET = Schema(single_target=True, tunnel_namespace=False, protection=False)
 
@@ -86,7 +86,7 @@ def _spec(body: Raw) -> Spec:
     tunnel = map_field(body, "spec.tunnelRef")
     http = map_field(body, "spec.httpConfig")
     return Spec(
-        enabled=_flag(body.get("enabled")),
+        enabled=flag(body, "enabled"),
         name=_optional(body.get("name")),
         protocol=_optional(body.get("protocol")),
         tunnel=TunnelRef(text(tunnel.get("name")), _optional(tunnel.get("namespace")))
@@ -95,8 +95,8 @@ def _spec(body: Raw) -> Spec:
         http=HttpConfig(
             domain_name=_optional(http.get("domainName")),
             subdomain=_optional(http.get("subdomain")),
-            sso=_flag(http.get("sso")),
-            block_access=_flag(http.get("blockAccess")),
+            sso=flag(http, "sso"),
+            block_access=flag(http, "blockAccess"),
             domain_id=_optional(http.get("domainId")),
         ),
         targets=tuple(map(_target, targets)),
@@ -163,16 +163,12 @@ def _owned(entry: object) -> Iterator[str]:
     for key, value in spec.items():
         name = key.removeprefix("f:")
         yield name
-        for field in () if value == _LEAF else mapping(value, f"fieldsV1.f:spec.{key}"):
+        for field in mapping(value, f"fieldsV1.f:spec.{key}"):
             yield f"{name}.{field.removeprefix('f:')}"
 
 
 def _optional(value: object) -> str | None:
     return None if value is None else text(value)
-
-
-def _flag(value: object) -> bool | None:
-    return value if isinstance(value, bool) else None
 
 
 def crd_schema(crd: Raw) -> Schema:
@@ -204,7 +200,8 @@ def is_terminating(crd: Raw) -> bool:
 
 
 def _schema(version: Raw) -> Schema:
-    fields = _properties(_dig(version, "schema", "openAPIV3Schema", "properties", "spec"))
+    schema = map_field(map_field(version, "schema"), "openAPIV3Schema")
+    fields = _properties(map_field(_properties(schema), "spec"))
     http = map_field(fields, "httpConfig")
     tunnel = _properties(map_field(fields, "tunnelRef"))
     http_fields = _properties(http)
@@ -219,9 +216,3 @@ def _schema(version: Raw) -> Schema:
 
 def _properties(schema: Raw) -> Raw:
     return map_field(schema, "properties")
-
-
-def _dig(body: Raw, *keys: str) -> Raw:
-    for key in keys:
-        body = mapping(body.get(key), key)
-    return body

@@ -65,6 +65,8 @@ NOT_FOUND = "NotFound"
 _NOT_IN_V1 = "which networking.k8s.io/v1 does not have"
 _PATH_TYPES = {kind.value: kind for kind in PathType}
 _NO_SLIPS = AnnotationMistakes()
+# A file in JSON has numbers and booleans where a file in YAML has `Unquoted`.
+_NO_TEXT = (Unquoted, bool, int, float)
 _OLD_BACKEND = ("serviceName", "servicePort")
 
 
@@ -111,9 +113,7 @@ def ingress(body: Raw) -> Ingress:
     if strict and "backend" in spec and "defaultBackend" not in spec:
         raise MalformedError(f"spec has backend, {_NOT_IN_V1}: write spec.defaultBackend")
     default = spec.get("defaultBackend", spec.get("backend"))
-    default_backend = None
-    if default is not None:
-        default_backend = _backend(default, "spec.defaultBackend", strict=strict)
+    default_backend = _backend(default, "spec.defaultBackend", strict=strict)
     return head(
         class_name=text(spec.get("ingressClassName")),
         rules=tuple([_rule(it, f"spec.rules[{at}]", strict=strict) for at, it in enumerate(rules)]),
@@ -145,7 +145,8 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
     """
     namespace, name = identity(body)
     metadata = map_field(body, "metadata")
-    written = metadata.get("annotations")
+    labels = string_map(metadata.get("labels"), "metadata.labels")
+    written = map_field(metadata, "metadata.annotations")
     return partial(
         Ingress,
         kind=kind,
@@ -153,10 +154,11 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
         name=name,
         uid=text(metadata.get("uid")) or names.derived_uid(kind, namespace, name),
         created=timestamp(metadata.get("creationTimestamp")),
-        labels=string_map(metadata.get("labels"), "metadata.labels"),
-        annotations={} if written is None else _annotations(written),
+        labels=labels,
+        # A null stays None: sso and block-access treat it differently from an absent annotation.
+        annotations={text(key): None if it is None else text(it) for key, it in written.items()},
         going=deletion(metadata),
-        mistakes=_NO_SLIPS if written is None else _slips(written),
+        mistakes=_slips(written) if "annotations" in metadata else _NO_SLIPS,
     )
 
 
@@ -173,34 +175,19 @@ def timestamp(value: object) -> str:
     """Return an RFC 3339 time in UTC, so that times sort as text; empty for anything else."""
     try:
         moment = datetime.fromisoformat(text(value))
-    except ValueError:
-        return ""
-    moment = moment if moment.tzinfo else moment.replace(tzinfo=UTC)
-    # Near year 1 or 9999, a change of the time zone leaves the range of Python's dates.
-    try:
+        moment = moment if moment.tzinfo else moment.replace(tzinfo=UTC)
         return moment.astimezone(UTC).isoformat()
-    except OverflowError:
+    # Near year 1 or 9999, a change of the time zone leaves the range of Python's dates.
+    except (ValueError, OverflowError):
         return ""
 
 
-def _annotations(value: object) -> dict[str, str | None]:
-    # A null stays None: sso and block-access treat it differently from an absent annotation.
-    annotations = mapping(value, "metadata.annotations")
-    return {text(key): None if item is None else text(item) for key, item in annotations.items()}
-
-
-def _slips(value: object) -> AnnotationMistakes:
-    """Return what is wrong with the annotations of a file, which are a map by now."""
-    annotations = mapping(value, "metadata.annotations")
+def _slips(annotations: Raw) -> AnnotationMistakes:
+    """Return what is wrong with the annotations of a file."""
     return AnnotationMistakes(
-        tuple(text(key) for key, item in annotations.items() if _is_no_text(item)),
-        value.repeated if isinstance(value, RepeatedKeys) else (),
+        tuple(text(key) for key, item in annotations.items() if isinstance(item, _NO_TEXT)),
+        annotations.repeated if isinstance(annotations, RepeatedKeys) else (),
     )
-
-
-def _is_no_text(value: object) -> bool:
-    # A file in JSON has numbers and booleans where a file in YAML has `Unquoted`.
-    return isinstance(value, (Unquoted, bool, int, float))
 
 
 def deletion(metadata: Raw) -> Deletion | None:

@@ -197,7 +197,7 @@ def _with_others(fields: Mapping[str, Projection], other: Projection = bool) -> 
 
 
 def _header(value: object) -> object:
-    is_secret = isinstance(value, dict) and access.is_secret_header(str(value.get("name")))
+    is_secret = access.is_secret_header(str(part(value).get("name")))
     return (_fields("name") if is_secret else _fields("name", "value"))(value)
 
 
@@ -209,7 +209,11 @@ def _manager(value: object) -> object:
 
 
 def _fields(*keys: str) -> Projection:
-    return _map(dict.fromkeys(keys, _scalar))
+    return _map(_scalars(*keys))
+
+
+def _scalars(*keys: str) -> dict[str, Projection]:
+    return dict.fromkeys(keys, _scalar)
 
 
 def _object(parts: Mapping[str, Projection], **metadata: Projection) -> Projection:
@@ -225,9 +229,7 @@ _KEPT_MANAGER = _map(
 )
 # Namespace and name come first: a snapshot file sorts its lines as text.
 _IDENTITY: Mapping[str, Projection] = {
-    **dict.fromkeys(
-        ("namespace", "name", "uid", "creationTimestamp", "deletionTimestamp"), _scalar
-    ),
+    **_scalars("namespace", "name", "uid", "creationTimestamp", "deletionTimestamp"),
     "finalizers": _list(_scalar),
 }
 _INGRESS_ANNOTATIONS = (
@@ -259,7 +261,7 @@ _OF_SOURCE = {
 # A policy may select by any label. `privacy` keeps the others out of a file.
 _OF_ROUTED = {**_OF_SOURCE, "labels": _keys(_scalar)}
 
-_REFERENCE = dict.fromkeys(("group", "kind", "namespace", "name", "port"), _scalar)
+_REFERENCE = _scalars("group", "kind", "namespace", "name", "port")
 _PARENT = _map({**_REFERENCE, "sectionName": _scalar})
 _CONDITIONS = {"conditions": _list(_fields("type", "status", "reason", "observedGeneration"))}
 _NEW_PATH = _fields("type", "replaceFullPath", "replacePrefixMatch")
@@ -440,7 +442,7 @@ _ALLOWED = _map(
 )
 _LISTENER = _map(
     {
-        **dict.fromkeys(("name", "hostname", "port", "protocol"), _scalar),
+        **_scalars("name", "hostname", "port", "protocol"),
         "allowedRoutes": _ALLOWED,
         "filters": hashed,
         "tls": _map({"frontendValidation": _fields("mode"), "options": _texts([ISTIO_TLS_MODE])}),
@@ -468,7 +470,7 @@ _GATEWAY = _object(
     **_OF_ROUTED,
 )
 _SERVICE_SPEC = {
-    **dict.fromkeys(("type", "clusterIP", "externalName"), _scalar),
+    **_scalars("type", "clusterIP", "externalName"),
     "ports": _list(_fields("name", "port", "targetPort", "appProtocol", "protocol")),
 }
 _SERVICE = _with_misplaced(
@@ -580,7 +582,7 @@ PROJECTIONS: Mapping[str, Projection] = {
         {
             "spec": _map(
                 {
-                    **dict.fromkeys(("enabled", "name", "protocol"), _scalar),
+                    **_scalars("enabled", "name", "protocol"),
                     "tunnelRef": _fields("name", "namespace"),
                     "httpConfig": _fields(
                         "domainName", "domainId", "subdomain", "sso", "blockAccess"

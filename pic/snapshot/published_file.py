@@ -23,6 +23,7 @@ from pic.model.published import (
 )
 from pic.model.resource_id import ResourceId
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.loose import flag
 from pic.snapshot.strict import list_field, map_field
 
 T = TypeVar("T")
@@ -118,7 +119,7 @@ def _published(body: Raw) -> Published:
         members=_read_members(body) if "roles" in body else None,
         private_asked="privateUnread" in body,
         private_unread=text(body.get("privateUnread")),
-        response_headers=_known(body.get("responseHeaders")),
+        response_headers=flag(body, "responseHeaders"),
         lacks_country_is_not="lacksCountryIsNot" in body,
         providers=providers if "providers" in body else None,
         providers_unread=text(body.get("providersUnread")),
@@ -173,18 +174,14 @@ def _read_resource(value: object) -> PublicResource:
         text(body.get("name")),
         text(body.get("host")),
         body.get("enabled") is True,
-        _known(body.get("sso")),
+        flag(body, "sso"),
         _rows(body, "targets", _target),
-        _known(body.get("whitelist", False)),
+        flag(body, "whitelist") if "whitelist" in body else False,
         locks=frozenset(it for it in LOCKS if it in list_field(body, "locks")),
         http=body.get("http") is not False,
         certificate=body.get("certificate") is True,
-        blocked=_known(body.get("block")),
+        blocked=flag(body, "block"),
     )
-
-
-def _known(value: object) -> bool | None:
-    return value if isinstance(value, bool) else None
 
 
 def _target(row: Sequence[object]) -> PublicTarget:

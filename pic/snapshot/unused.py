@@ -13,7 +13,7 @@ from pic.model.unused import Unused
 from pic.planning.sources import annotations
 from pic.settings.kinds import BY_NAME, INGRESS_CLASS, LISTENER_SET, NAMESPACE
 from pic.snapshot import misplaced
-from pic.snapshot.loose import group_of, kind_of, maps_at, part, word
+from pic.snapshot.loose import group_of, kind_of, maps_at, name_of, part, word
 
 _PREFIXES = (annotations.PREFIX, names.DNS_PREFIX)
 # With the value false, each says that the other annotations of its prefix ask for nothing.
@@ -96,7 +96,7 @@ def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
     )
     # As kubectl does, name the group where another project uses the name of a kind of Kubernetes.
     shown = f"{kind}.{group}" if kind in BY_NAME and not is_known else kind
-    about = Ref(shown, namespace, word(body, "metadata", "name"))
+    about = Ref(shown, namespace, name_of(body))
     if enabled in annotations.FALSE:
         class_name, parents = "", ()
     return Unused(about, keys, class_name, parents, is_route, origin)

@@ -150,20 +150,14 @@ def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Pat
     if projects is None:
         return stack, None, None
     base, branch = projects
-    stack = choice.stack or stack_config.only_stack(
-        _folder_with_stacks(base, branch), choice.environment
-    )
+    with_stacks = branch if stacks(branch) else base
+    stack = choice.stack or stack_config.only_stack(with_stacks, choice.environment)
     base_file, branch_file = StackFile(base, stack), StackFile(branch, stack)
     if not base_file.path.exists() and not branch_file.path.exists():
-        names = ", ".join(stacks(_folder_with_stacks(base, branch)))
+        names = ", ".join(stacks(with_stacks))
         raise SettingsError([f"neither side has {branch_file.display_path}. Use one of: {names}"])
     branch_file.refuse_other_sources()
     return short_name(stack), base_file.path, Path(os.path.relpath(branch_file.path))
-
-
-def _folder_with_stacks(base: Path, branch: Path) -> Path:
-    """Return the branch's project folder if it has stack files, or else the base's."""
-    return branch if stacks(branch) else base
 
 
 def _project_folders(sides: Sides) -> tuple[Path, Path] | None:

@@ -59,17 +59,13 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
         return
     if any(path.startswith(_ROUTING) for path in host.differing):
         state, message = ReadyState.PENDING, "its paths or backends differ from the plan"
-        if host.was_deployed and not _changes_site(host):
+        changes_site = any(path.startswith("spec.tunnel") for path in host.differing)
+        if host.was_deployed and not changes_site:
             state, message = ReadyState.ERROR, "its paths or backends are not as pic set them"
         yield HostProblem(Link.RESOURCE, state, message).cured_by(host.repair)
     elif any(path.startswith(_ACCESS) for path in host.differing) and not row.risks:
         message = "its access or its settings differ from its annotations"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).cured_by(host.repair)
-
-
-def _changes_site(host: HostUnderCheck) -> bool:
-    """Say whether the next run moves a host to another site or tunnel."""
-    return any(path.startswith("spec.tunnel") for path in host.differing)
 
 
 def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:

@@ -37,7 +37,7 @@ from pic.snapshot.files import account, default_class, manifests, outside, overl
 from pic.snapshot.files.manifest_files import STDIN
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.unfilled import is_nameless, variable_of
-from pic.snapshot.loose import kind_of, maps_at, word
+from pic.snapshot.loose import kind_of, maps_at, name_of, word
 
 # What `helm template` calls a release whose name it was not told.
 _NAMELESS_RELEASE = "release-name"
@@ -265,8 +265,8 @@ def _refuse_nameless_release(new: RawSnapshot, live: RawSnapshot) -> None:
     """
     for kind in (INGRESS, HTTP_ROUTE, SERVICE):
         for body in new.objects.get(kind, ()):
-            name = word(body, "metadata", "name")
-            names = (word(it, "metadata", "name") for it in live.objects.get(kind, ()))
+            name = name_of(body)
+            names = map(name_of, live.objects.get(kind, ()))
             if _NAMELESS_RELEASE in name and name not in names:
                 raise ManifestError(
                     new.origins.get(id(body), kind),

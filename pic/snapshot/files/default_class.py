@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from pic.core.json_values import Raw
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.snapshot import parse
-from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.loose import maps_at, name_of, part, word
 
 _FIELD = "ingressClassName"
 # What these field managers have written survives an apply of a file that lacks it.
@@ -21,8 +21,8 @@ def among(classes: Iterable[Raw]) -> str:
     defaults = [
         it for it in classes if word(it, "metadata", "annotations", parse.DEFAULT_CLASS) == "true"
     ]
-    defaults.sort(key=lambda it: word(it, "metadata", "name"))
-    return word(max(defaults, key=_creation, default=None), "metadata", "name")
+    defaults.sort(key=name_of)
+    return name_of(max(defaults, key=_creation, default=None))
 
 
 def _creation(body: Raw) -> tuple[bool, str]:

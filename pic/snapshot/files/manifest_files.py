@@ -13,6 +13,7 @@ import hashlib
 import io
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import partial
 from pathlib import Path, PurePath
@@ -36,6 +37,7 @@ _MARKERS = frozenset({b"", b"---", b"..."})
 KUSTOMIZATIONS = frozenset({"kustomization.yaml", "kustomization.yml", "Kustomization"})
 
 
+@dataclass
 class FileFilter:
     """Leaves files out, and remembers which.
 
@@ -49,28 +51,22 @@ class FileFilter:
         kustomizations: The folders with a kustomization, whose files are read as they are.
         others: The path and a digest of each file in a folder that is not read as a manifest.
         may_be_empty: Whether a folder without manifests is no error.
-        root: As in `manifests.FileOptions`.
+        root: As in `manifests.FileOptions`, like the other arguments.
     """
 
-    may_be_empty = False
-    root = ""
+    exclude: Sequence[str] = ()
+    skip_broken: bool = False
+    compared: bool = False
+    listed: bool = False
+    unread: Mapping[str, str] = field(default_factory=dict)
+    may_be_empty: bool = False
+    root: str = ""
 
-    def __init__(
-        self,
-        exclude: Sequence[str] = (),
-        *,
-        skip_broken: bool = False,
-        compared: bool = False,
-        listed: bool = False,
-        unread: Mapping[str, str] | None = None,
-    ) -> None:
-        """The arguments are as in `manifests.FileOptions`."""
-        self._compared, self._listed, self._unread = compared, listed, unread or {}
+    def __post_init__(self) -> None:
         self.others: list[tuple[str, str]] = []
-        written = [pattern.removeprefix("./").rstrip("/") for pattern in exclude]
+        written = [pattern.removeprefix("./").rstrip("/") for pattern in self.exclude]
         # As elsewhere, `**/x` is also the `x` of the folder itself.
         self._patterns = {*written, *(pattern.removeprefix("**/") for pattern in written)}
-        self._skip_broken = skip_broken
         self.excluded = 0
         self.skipped: list[SkippedFile] = []
         self.kustomizations: list[str] = []
@@ -86,7 +82,7 @@ class FileFilter:
 
     def takes(self, path: Path, real: Path, *, is_folder: bool) -> bool:
         """Say whether to read a file or a folder. What is not read may be noted in `others`."""
-        if (digest := self._unread.get(str(real))) is not None:
+        if (digest := self.unread.get(str(real))) is not None:
             if digest:
                 self.others.append((str(path), digest))
                 self.skipped.append(SkippedFile(str(path), _NOT_IN_GIT, digest, str(path)))
@@ -99,13 +95,13 @@ class FileFilter:
 
     def note_other(self, path: Path) -> None:
         """Note a file in `others`, if the files are to be compared."""
-        if self._listed and ".git" not in path.parts:
+        if self.listed and ".git" not in path.parts:
             # An unreadable file counts as changed, since its path differs between the sides.
             self.others.append((str(path), _digest(path, self.root) or os.path.realpath(path)))
 
     def refuse_file(self, error: ManifestError, path: str) -> None:
         """Leave out a file that pic could not open, or raise the error, as `refuse` does."""
-        self.refuse(error, _digest(Path(path), self.root) if self._compared else "")
+        self.refuse(error, _digest(Path(path), self.root) if self.compared else "")
 
     def refuse(self, error: ManifestError, digest: str = "", place: str = "") -> None:
         """Leave out the file that an error is about.
@@ -115,7 +111,7 @@ class FileFilter:
         Raises:
             ManifestError: The user does not want broken files to be skipped.
         """
-        if not (self._skip_broken or digest):
+        if not (self.skip_broken or digest):
             raise error
         self.skipped.append(SkippedFile(error.where, error.problem, digest, place))
 
@@ -192,7 +188,7 @@ def contents(
         raise ManifestError(STDIN, "standard input can be read only once")
     files = files or FileFilter()
     total = 0
-    for source in _distinct(paths, _Reading(stdin, limits, files, renderer)):
+    for source in _distinct(paths, _Reading(stdin, limits.file, files, renderer)):
         try:
             content = _content(source)
         except ManifestError as error:
@@ -207,10 +203,10 @@ def contents(
 
 @frozen
 class _Reading:
-    """What all paths of a flag have in common: the arguments of `contents`."""
+    """What all paths of a flag have in common: the arguments of `contents`, for one file."""
 
     stdin: TextIO | BinaryIO
-    limits: SizeLimits
+    limit: int
     files: FileFilter
     renderer: Renderer | None
 
@@ -233,7 +229,7 @@ def _distinct(paths: Sequence[str], reading: _Reading) -> Iterator[_Source]:
 
 def _stdin(reading: _Reading) -> Iterator[_Source]:
     # A pipe passes no failure on. So an empty one is no wish for an empty plan.
-    source = _Source(STDIN_NAME, "", partial(read_stream, reading.stdin, reading.limits.file))
+    source = _Source(STDIN_NAME, "", partial(read_stream, reading.stdin, reading.limit))
     content = _content(source)
     if _is_empty(content):
         problem = "standard input is empty. The command before the pipe may have failed"
@@ -248,9 +244,9 @@ def _sources(path: str, reading: _Reading) -> Iterator[_Source]:
     root = _real(path)
     if not Path(root).is_dir():
         reading.files.note(str(Path(path).parent), [Path(path).name])
-        yield _Source(path, root, partial(read_file, root, reading.limits.file))
+        yield _Source(path, root, partial(read_file, root, reading.limit))
     elif reading.renderer:
-        yield _rendered(root, reading.renderer, reading.limits.file)
+        yield _rendered(root, reading.renderer, reading.limit)
     else:
         yield from _members(path, root, reading)
 
@@ -274,7 +270,7 @@ def _members(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
         except ManifestError as error:
             reading.files.refuse_file(error, name)
         else:
-            yield _Source(name, real, partial(read_file, real, reading.limits.file))
+            yield _Source(name, real, partial(read_file, real, reading.limit))
 
 
 def _names(folder: str, root: str, files: FileFilter) -> Iterator[str]:

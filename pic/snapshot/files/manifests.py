@@ -33,7 +33,7 @@ from pic.model.secrets import LABEL
 from pic.model.unused import Unused
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName
-from pic.settings.kinds import GATEWAY, HTTP_ROUTE, INGRESS, KINDS, RESOURCE, TRAEFIK, Kind
+from pic.settings.kinds import BY_NAME, GATEWAY, HTTP_ROUTE, INGRESS, KINDS, RESOURCE, TRAEFIK, Kind
 from pic.snapshot import unused
 from pic.snapshot.files import encodings, listing, manifest_files, outputs, producers
 from pic.snapshot.files.layout import OF_FLUX, Layout, Placement
@@ -43,16 +43,15 @@ from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import DocumentCache, ParsedDocument, TextError, documents
-from pic.snapshot.loose import group_of, part, ref_of, word
+from pic.snapshot.loose import group_of, listed_kind, part, ref_of, word
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
 DEFAULT_NAMESPACE = "default"
 # Kind, namespace and name.
 _Identity = tuple[str, str, str]
-_KINDS = {kind.name: kind for kind in KINDS}
-EVERY_KIND = tuple(_KINDS)
-_INGRESS = _KINDS[INGRESS]
+EVERY_KIND = tuple(kind.name for kind in KINDS)
+_INGRESS = BY_NAME[INGRESS]
 # kustomize renames a Namespace, so repositories give it a name that no cluster takes.
 _PLACEHOLDER = "_"
 _OF_KUSTOMIZE = "kustomize.config.k8s.io"
@@ -114,15 +113,15 @@ class FileOptions:
 
     def filter(self) -> FileFilter:
         """Return a new filter for the files of folders."""
-        files = FileFilter(
+        return FileFilter(
             self.exclude,
             skip_broken=self.skip_broken,
             compared=self.compared,
             listed=self.listed,
             unread=self.unread,
+            may_be_empty=self.is_input,
+            root=self.root,
         )
-        files.may_be_empty, files.root = self.is_input, self.root
-        return files
 
 
 @frozen
@@ -189,7 +188,7 @@ def read(
     ambiguous = (Ref(FILE, "", places.of(it.where)[0]) for it in files if it.placement.is_ambiguous)
     wanted = [document for document in found if _is_wanted(document, options)]
     ingresses = [
-        it for it in wanted if _kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
+        it for it in wanted if listed_kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
     ]
     placed = [_placed(document, options) for document in wanted]
     return Manifests(
@@ -201,7 +200,7 @@ def read(
             skipped=tuple(filter_.skipped),
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
             classes=Counter(class_of(it.body) for it in ingresses),
-            routes=sum(_kind(it.body) is _KINDS[HTTP_ROUTE] for it in found),
+            routes=sum(listed_kind(it.body) is BY_NAME[HTTP_ROUTE] for it in found),
             kustomizations=tuple(sorted(filter_.kustomizations)),
             namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
             misspelt=tuple(misspelt),
@@ -250,9 +249,8 @@ def _files(
     options: FileOptions,
     misspelt: list[Misspelt],
 ) -> Iterator[_File]:
-    renderer = options.render and Rendering(
-        options.render, options.namespace, release=options.release
-    )
+    tool = options.render
+    renderer = Rendering(tool, options.namespace, release=options.release) if tool else None
     for path, content in manifest_files.contents(paths, stdin, files=filter_, renderer=renderer):
         where = options.output_name or path
         values: list[object] = []
@@ -281,7 +279,7 @@ def _laid_out(file: _File, layout: Layout, filter_: FileFilter, places: Places) 
     """Return a file with the role and the namespace that other files give it."""
     file = replace(file, is_template=layout.is_template(file.path))
     # A patch of another kind, such as a Deployment, can stay: no plan reads it.
-    matters = file.error or any(_kind(it.body) for it in file.objects)
+    matters = file.error or any(listed_kind(it.body) for it in file.objects)
     if (file.error and file.is_template) or (matters and layout.is_input(file.path)):
         return replace(file, objects=())
     if file.error:
@@ -299,7 +297,7 @@ def _laid_out(file: _File, layout: Layout, filter_: FileFilter, places: Places) 
 
 def _in_namespace(document: Document, placement: Placement) -> Document:
     body, metadata = document.body, part(document.body, "metadata")
-    kind, namespace = _kind(body), placement.namespace
+    kind, namespace = listed_kind(body), placement.namespace
     is_namespaced = kind.namespaced if kind else body["kind"] in _NAMESPACED
     if metadata and is_namespaced and (placement.overrides or not metadata.get("namespace")):
         return replace(document, body={**body, "metadata": {**metadata, "namespace": namespace}})
@@ -317,7 +315,7 @@ def _substituted(files: Sequence[_File], options: FileOptions) -> Iterator[tuple
         substitution.add(dict(file.placement.variables), file.where)
         for document in file.objects:
             keys = substitution.fill(document.body, document.where)
-            if keys and _kind(document.body):
+            if keys and listed_kind(document.body):
                 yield from ((_name_of(document, options), key) for key in keys)
 
 
@@ -356,7 +354,7 @@ def _entries(
 
 def _role(document: Document, options: FileOptions, place: str) -> EntryRole:
     body = document.body
-    if _kind(body) or _created_namespace(body):
+    if listed_kind(body) or _created_namespace(body):
         return EntryRole.PLANNED if _is_wanted(document, options) else EntryRole.IGNORED
     # An object in a folder may have the labels of a release by hand.
     is_marked = not place and any(producers.marks_of(body))
@@ -370,9 +368,9 @@ def _unused(
 ) -> Iterator[Unused]:
     told = {it.where for it in misspelt}
     for document in found:
-        kind = _kind(document.body)
+        kind = listed_kind(document.body)
         is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _has_source(kind, options)
-        if is_source or kind is _KINDS[RESOURCE] or document.where in told:
+        if is_source or kind is BY_NAME[RESOURCE] or document.where in told:
             continue
         namespace = options.namespace or (
             DEFAULT_NAMESPACE if kind and kind.group != TRAEFIK else ""
@@ -382,7 +380,7 @@ def _unused(
 
 
 def _annotated(bodies: Iterable[Raw]) -> dict[Ref, Raw]:
-    known = filter(_kind, bodies)
+    known = filter(listed_kind, bodies)
     return {ref_of(it): it for it in known if it["kind"] in _OPEN_ALONE or unused.our_keys(it)}
 
 
@@ -403,7 +401,7 @@ def _created_namespace(body: Raw) -> str:
 
 
 def _is_wanted(document: Document, options: FileOptions) -> bool:
-    kind = _kind(document.body)
+    kind = listed_kind(document.body)
     if kind is None or kind.name in options.also:
         return True
     return kind.group != TRAEFIK and _has_source(kind, options)
@@ -508,7 +506,7 @@ def _completed(item: Raw, inside: Raw) -> Raw:
 
 def _lacks_namespace(document: Document) -> bool:
     """Say whether an object of a kind that pic reads should name a namespace, and does not."""
-    kind, metadata = _kind(document.body), document.body.get("metadata")
+    kind, metadata = listed_kind(document.body), document.body.get("metadata")
     if kind is None or not kind.namespaced or not isinstance(metadata, dict):
         return False
     return metadata.get("namespace") in (None, "")
@@ -524,12 +522,6 @@ def _placed(document: Document, options: FileOptions) -> Document:
         raise ManifestError(document.where, f"{problem}; {NAMESPACE_HINT}")
     placed = {**fields, "namespace": options.namespace or DEFAULT_NAMESPACE}
     return replace(document, body={**document.body, "metadata": placed})
-
-
-def _kind(body: Raw) -> Kind | None:
-    """Return the kind that pic reads, whatever the version, or None for another kind."""
-    kind = _KINDS.get(str(body["kind"]))
-    return kind if kind and kind.is_in(group_of(body)) else None
 
 
 def class_of(body: Raw) -> str:
@@ -590,7 +582,7 @@ def _identity(body: Raw) -> _Identity | None:
     The version does not count, and the API groups of a kind that pic reads count as one: an Ingress
     is the same object in extensions/v1beta1 and in networking.k8s.io/v1.
     """
-    kind, name = _kind(body), word(body, "metadata", "name")
+    kind, name = listed_kind(body), word(body, "metadata", "name")
     namespace = part(body, "metadata").get("namespace") or DEFAULT_NAMESPACE
     if kind is None or not name or not isinstance(namespace, str):
         return None

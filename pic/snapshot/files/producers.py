@@ -13,7 +13,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.snapshot.files import embedded
-from pic.snapshot.loose import group_of, maps_at, maps_in, part, texts_in, word
+from pic.snapshot.loose import group_of, maps_at, maps_in, name_of, part, texts_in, word
 
 HELM, ARGO = "helm", "argo"
 _LONGEST_RELEASE = 53
@@ -64,7 +64,7 @@ class ProducerKind:
 
 
 def _own_mark(body: Raw) -> Mark:
-    return Mark(group_of(body), word(body, "metadata", "namespace"), word(body, "metadata", "name"))
+    return Mark(group_of(body), word(body, "metadata", "namespace"), name_of(body))
 
 
 def flux_release_name(body: Raw) -> str:
@@ -107,7 +107,7 @@ def _argo_contents(body: Raw) -> list[Raw]:
 
 
 def _argo_releases(body: Raw) -> _Marks:
-    name, target = word(body, "metadata", "name"), word(body, "spec", "destination", "namespace")
+    name, target = name_of(body), word(body, "spec", "destination", "namespace")
     marks = tuple(
         Mark(HELM, target, word(it, "helm", "releaseName") or name) for it in _argo_contents(body)
     )

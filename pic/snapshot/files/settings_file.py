@@ -20,7 +20,7 @@ from pic.snapshot.files import encodings, manifest_files, manifests, producers, 
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import TextError
-from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.loose import maps_at, name_of, part, word
 
 _STACK_KEYS = frozenset({"config", "encryptionsalt", "secretsprovider", "environment"})
 _NAMES_PIC = re.compile(rf"\b{PROJECT}\b".encode())
@@ -149,7 +149,7 @@ def _of_chart(documents: list[Raw]) -> dict[str, object]:
 
 
 def _releases(document: Raw) -> Iterator[_Release]:
-    spec, name = part(document, "spec"), word(document, "metadata", "name")
+    spec, name = part(document, "spec"), name_of(document)
     match word(document, "kind"):
         case "":
             is_ours = document.keys() <= chart_values.KEYS or "settings" in document
@@ -177,6 +177,8 @@ def _releases(document: Raw) -> Iterator[_Release]:
             yield _Release(
                 values, name, word(spec, "chart"), _used(spec, "set", "values", "valuesSecrets")
             )
+        case _:
+            return
 
 
 def _used(holder: Raw, *fields: str) -> tuple[str, ...]:

@@ -8,7 +8,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
-from pic.core.json_values import Raw, integer, mapping, maps, sequence, text
+from pic.core.json_values import Raw, integer, mapping, sequence, text
 from pic.core.text import not_filled_in
 from pic.model import access, names
 from pic.model.access import Rewrite
@@ -138,14 +138,11 @@ class _RuleReader:
         )
 
     def items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
-        if name not in body:
-            return []
         where = f"{self.where}.{name}"
-        return [(f"{where}[{at}]", item) for at, item in enumerate(maps(body[name], where))]
+        return [(f"{where}[{at}]", item) for at, item in enumerate(maps_field(body, where))]
 
     def only(self, body: Raw, known: Collection[str], where: str) -> None:
-        if others := body.keys() - known:
-            self.unsupported += sorted(f"{where}.{key}" for key in others if body[key])
+        self.unsupported += sorted(f"{where}.{key}" for key in body.keys() - known if body[key])
 
     def mistake(self, reason: Reason, where: str, value: object, allowed: str) -> None:
         shown = text(value)[:80]

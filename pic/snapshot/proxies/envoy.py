@@ -52,17 +52,18 @@ def _authorization(body: Raw, title: str) -> Iterator[Filter]:
     rules = maps_field(body, "spec.authorization.rules")
     allowing = [it for it in rules if it.get("action") == "Allow"]
     # Without a default action, the policy denies.
-    if body.get("defaultAction") == "Allow" and allowing == rules:
+    denies = body.get("defaultAction") != "Allow"
+    if not denies and allowing == rules:
         return
     lists = [list_field(part(it, "principal"), "clientCIDRs") for it in allowing]
     if any(lists):
         # If a visitor can also get in otherwise, the ranges do not say who is kept out.
-        is_whole = all(lists) and body.get("defaultAction") != "Allow"
+        is_whole = all(lists) and denies
         ranges = coarse_ranges(text(it) for listed in lists for it in listed) if is_whole else ()
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
         if allowing == rules:
             return
-    if allowing and body.get("defaultAction") != "Allow" and all(map(_asks_for_identity, rules)):
+    if allowing and denies and all(map(_asks_for_identity, rules)):
         yield Filter(FilterKind.LOGIN, title)
     else:
         yield Filter(FilterKind.UNKNOWN, title, "denies some requests")

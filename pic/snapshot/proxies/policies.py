@@ -12,7 +12,7 @@ from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.settings import kinds
 from pic.snapshot import parse
 from pic.snapshot.gateways.gateway import selector
-from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.loose import maps_at, name_of, part, word
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.projection import hashed, projected
 from pic.snapshot.proxies import envoy, istio
@@ -81,7 +81,7 @@ def namespace_of(body: Raw) -> str:
 
 def title_of(kind: str, body: Raw) -> str:
     """Return an object as messages name it."""
-    return f"{kind} {namespace_of(body)}/{word(body, 'metadata', 'name')}"
+    return f"{kind} {namespace_of(body)}/{name_of(body)}"
 
 
 def _named(reference: Raw, policy_kind: str, namespace: str) -> PolicyTarget:

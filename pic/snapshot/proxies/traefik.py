@@ -12,7 +12,7 @@ from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarse_ranges
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
-from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.loose import maps_at, name_of, part, word
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.parse import identity
 from pic.snapshot.projection import hashed, projected
@@ -73,7 +73,7 @@ def ingress_route(body: Raw) -> IngressRoute:
     body = projected(INGRESS_ROUTE, body)
     # A name with a variable of Flux is not legal, but the rules still say which hosts it has.
     namespace = word(body, "metadata", "namespace") or "default"
-    name = word(body, "metadata", "name")
+    name = name_of(body)
     title = f"{INGRESS_ROUTE} {namespace}/{name}"
     spec, annotations = part(body, "spec"), part(body, "metadata", "annotations")
     route = IngressRoute(
