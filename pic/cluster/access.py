@@ -54,10 +54,10 @@ class ClusterAccess:
         """
         latest = self.latest()
         # A context of this name may lead to another cluster by now, which has other credentials.
-        unchanged = latest is not None and latest.cluster == self.pinned.cluster
         # A file without the user must not make the run anonymous.
-        unchanged = unchanged and bool(latest and latest.user)
-        return _checked(self.read(latest if latest and unchanged else self.pinned))
+        if latest and latest.cluster == self.pinned.cluster and latest.user:
+            return _checked(self.read(latest))
+        return self.first()
 
     def check_unchanged(self, now: "ClusterAccess") -> None:
         """Check that the kubeconfig still leads to this cluster.

@@ -76,7 +76,7 @@ PANGOLIN = BY_NAME[RESOURCE].path
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CRD = f"{CRDS}/pangolinresources.tunnel.pangolin.io"
 IDENTITY = f"{CORE}/namespaces/kube-system"
-_REGISTER = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
+REGISTER = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
 INSTALL_HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
 
 
@@ -101,12 +101,8 @@ class Listing:
     @property
     def path(self) -> str:
         """The path of the collection on the API server."""
-        return f"{self.kind.path}/{self.scope}{self.kind.plural}"
-
-    @property
-    def scope(self) -> str:
-        """The part of the path that names the namespace."""
-        return f"namespaces/{self.namespace}/" if self.namespace else ""
+        scope = f"namespaces/{self.namespace}/" if self.namespace else ""
+        return f"{self.kind.path}/{scope}{self.kind.plural}"
 
     @property
     def versions(self) -> list["Listing"]:
@@ -244,7 +240,7 @@ def read_register(transport: Transport, settings: Settings) -> dict[str, list[Ra
     namespace = register_namespace(settings)
     if not namespace:
         return {}
-    listing = Listing(_REGISTER, namespace, names.BUCKET_LABEL)
+    listing = Listing(REGISTER, namespace, names.BUCKET_LABEL)
     try:
         return {CONFIG_MAP: list(map(_unmanaged, list_objects(transport, listing)))}
     except ForbiddenError:
@@ -363,7 +359,7 @@ def read_cluster_id(transport: Transport, settings: Settings) -> str:
         ClusterError: The namespace could not be read, and the setting does not apply.
     """
     try:
-        return _uid(transport.get(IDENTITY))
+        metadata = mapping(mapping(transport.get(IDENTITY), "it").get("metadata"), "metadata")
     except StatusError as error:
         if error.status == 403 and settings.cluster_id:
             return settings.cluster_id
@@ -372,14 +368,9 @@ def read_cluster_id(transport: Transport, settings: Settings) -> str:
         ) from error
     except MalformedError as error:
         raise ClusterError(f"namespace kube-system cannot be understood: {error}") from error
-
-
-def _uid(answer: object) -> str:
-    metadata = mapping(mapping(answer, "it").get("metadata"), "metadata")
-    uid = text(metadata.get("uid"))
-    if not uid:
-        raise MalformedError("it has no uid")
-    return uid
+    if uid := text(metadata.get("uid")):
+        return uid
+    raise ClusterError("namespace kube-system cannot be understood: it has no uid")
 
 
 def read_schema(transport: Transport, settings: Settings) -> Schema:
@@ -426,7 +417,10 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
         ClusterError: None of `pic:namespaces` exists, or a namespace could not be read.
     """
     if not settings.namespaces:
-        return _all_namespaces(transport)
+        try:
+            return list_objects(transport, Listing(NAMESPACE_KIND))
+        except ForbiddenError:
+            return None
     read = _each(partial(_namespace, transport), settings.namespaces)
     if all(body is not None and not parse.namespace(body).exists for body in read):
         listed = ", ".join(settings.namespaces)
@@ -435,13 +429,6 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
             " check that this is the right cluster"
         )
     return [body for body in read if body is not None] or None
-
-
-def _all_namespaces(transport: Transport) -> list[Raw] | None:
-    try:
-        return list_objects(transport, Listing(NAMESPACE_KIND))
-    except ForbiddenError:
-        return None
 
 
 def _namespace(transport: Transport, name: str) -> Raw | None:

@@ -19,6 +19,7 @@ from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
 from pic.model.names import is_label_name, is_object_name
 from pic.model.secrets import LABEL, Secret, Stamp
+from pic.snapshot.loose import part
 
 _KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
 # Pangolin's limits for a password and for a user name.
@@ -84,14 +85,24 @@ def login(transport: Transport, stamp: Stamp, lock: str) -> Login:
 def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, Raw]:
     """Return the verdict and the data. No error is handed on: its cause may hold the answer."""
     what = f"the Secret {namespace}/{name}"
+    body = None
     try:
-        body = _body(transport, namespace, name)
+        # Any other name could lead to another path.
+        if is_label_name(namespace) and is_object_name(name):
+            body = transport.get(f"/api/v1/namespaces/{namespace}/secrets/{name}")
     except StatusError as error:
-        return _refused(what, namespace, error.status), {}
+        if error.status == 403:
+            problem = (
+                f"pic may not read {what}. Ask the platform team to grant pic the verb get on"
+                f" secrets in {namespace}"
+            )
+            return Secret(problem=problem, is_forbidden=True), {}
+        if error.status != 404:
+            return _unread(what, f"status {error.status}"), {}
     except ClusterError:
-        return Secret(problem=_unread(what, "no usable answer")), {}
-    metadata = _map(body.get("metadata"))
-    if _map(metadata.get("labels")).get(LABEL) != "true":
+        return _unread(what, "no usable answer"), {}
+    metadata = part(body, "metadata")
+    if part(metadata, "labels").get(LABEL) != "true":
         # One text for both, or the right to write an Ingress would tell which Secrets exist.
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
@@ -100,7 +111,7 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
             " access"
         )
         return Secret(problem=problem), {}
-    data = _map(body.get("data"))
+    data = part(body, "data")
     flaws = {
         lock: f"{what} has no usable {LOCKS[lock]}: {found}"
         for lock in LOCKS
@@ -115,32 +126,10 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
     return Secret(uid, version, flaws=flaws, warnings=warnings), data
 
 
-def _body(transport: Transport, namespace: str, name: str) -> Raw:
-    """Return a Secret as it is; nothing if there is none."""
-    # Any other name could lead to another path.
-    if not (is_label_name(namespace) and is_object_name(name)):
-        return {}
-    try:
-        return _map(transport.get(f"/api/v1/namespaces/{namespace}/secrets/{name}"))
-    except StatusError as error:
-        if error.status == 404:
-            return {}
-        raise
-
-
-def _refused(what: str, namespace: str, status: int) -> Secret:
-    if status != 403:
-        return Secret(problem=_unread(what, f"status {status}"))
-    problem = (
-        f"pic may not read {what}. Ask the platform team to grant pic the verb get on secrets in"
-        f" {namespace}"
-    )
-    return Secret(problem=problem, is_forbidden=True)
-
-
-def _unread(what: str, answer: str) -> str:
-    return (
-        f"{what} could not be read, because the API server gave {answer}. The next run tries again"
+def _unread(what: str, answer: str) -> Secret:
+    return Secret(
+        problem=f"{what} could not be read, because the API server gave {answer}. The next run"
+        " tries again"
     )
 
 
@@ -214,7 +203,3 @@ def _bytes(value: object) -> bytes | None:
         return base64.b64decode(text(value), validate=True)
     except ValueError:
         return None
-
-
-def _map(value: object) -> Raw:
-    return value if isinstance(value, dict) else {}

@@ -140,8 +140,7 @@ class StatusReport:
 
 def build_report(objects: Iterable[Raw], ownership: Ownership) -> StatusReport:
     """Return the report on the PangolinResources that are ours."""
-    rows = (_row(raw, ownership) for raw in objects)
-    return sort_rows(row for row in rows if row)
+    return sort_rows(row for raw in objects if (row := _row(raw, ownership)))
 
 
 def sort_rows(rows: Iterable[StatusRow]) -> StatusReport:
@@ -152,12 +151,10 @@ def sort_rows(rows: Iterable[StatusRow]) -> StatusReport:
 def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> StatusReport:
     """Return the rows of some objects, by namespace and name; a missing object is pending."""
     rows = {row.key: row for row in report.rows}
-    return sort_rows(rows.get(key) or _missing(key) for key in sorted(set(keys)))
-
-
-def _missing(key: tuple[str, str]) -> StatusRow:
-    return StatusRow(
-        "", *key, ReadyState.PENDING, message="the host does not exist, or belongs to another owner"
+    missing = "the host does not exist, or belongs to another owner"
+    return sort_rows(
+        rows.get(key) or StatusRow("", *key, ReadyState.PENDING, message=missing)
+        for key in set(keys)
     )
 
 
@@ -219,22 +216,24 @@ def as_text(
     if not report.rows:
         return none
     is_direct = any(row.is_direct for row in report.rows)
-    absent = ["OBJECT", "PHASE", "BINDING"] if is_direct else []
-    if not is_direct and all(row.owners in ((), (row.namespace,)) for row in report.rows):
-        absent.append("NAMESPACE")
-    if not any(row.probe for row in report.rows):
-        absent.append("PROBE")
-    if not any(row.sites for row in report.rows):
-        absent.append("SITES")
+    is_shown = {
+        "OBJECT": not is_direct,
+        "PHASE": not is_direct,
+        "BINDING": not is_direct,
+        "NAMESPACE": is_direct or any(it.owners not in ((), (it.namespace,)) for it in report.rows),
+        "PROBE": any(row.probe for row in report.rows),
+        "SITES": any(row.sites for row in report.rows),
+    }
     every = (_cells(row, whole=whole) for row in report.rows)
-    cells = [{title: it for title, it in row.items() if title not in absent} for row in every]
+    cells = [{title: it for title, it in row.items() if is_shown.get(title, True)} for row in every]
     for row, line in zip(report.rows, cells, strict=True):
         if notes := ", ".join(filter(None, ("kept" if row.host in kept else "", row.caveat))):
             line["STATE"] += f" ({notes})"
     urls = ""
     if width and any(len(line) > width for line in table(cells).splitlines()):
         # A wrapped URL cannot be copied, and most URLs only repeat their host.
-        cells = [{title: it for title, it in row.items() if title != "URL"} for row in cells]
+        for line in cells:
+            del line["URL"]
         urls = "\n".join(
             one_line(f"{row.host} is at {row.url}")
             for row in report.rows
@@ -282,20 +281,16 @@ def short_line(message: str) -> str:
 def counts_line(report: StatusReport) -> str:
     """Return the counts as one line."""
     counts = report.counts
+    caveats = []
+    if ages := [row.age for row in report.rows if row.age and not row.is_remembered]:
+        caveats.append(f"{len(ages)} read up to {duration(max(ages))} ago")
+    if remembered := sum(row.is_remembered for row in report.rows):
+        caveats.append(f"{remembered} partly remembered, not read")
+    remark = f" ({'; '.join(caveats)})" if caveats else ""
     return (
         f"{counts[ReadyState.READY]} of {len(report.rows)} ready,"
-        f" {counts[ReadyState.PENDING]} pending, {counts[ReadyState.ERROR]} in error"
-        f"{_caveats(report.rows)}"
+        f" {counts[ReadyState.PENDING]} pending, {counts[ReadyState.ERROR]} in error{remark}"
     )
-
-
-def _caveats(rows: Sequence[StatusRow]) -> str:
-    parts = []
-    if ages := [row.age for row in rows if row.age and not row.is_remembered]:
-        parts.append(f"{len(ages)} read up to {duration(max(ages))} ago")
-    if remembered := sum(row.is_remembered for row in rows):
-        parts.append(f"{remembered} partly remembered, not read")
-    return f" ({'; '.join(parts)})" if parts else ""
 
 
 def _findings_json(row: StatusRow) -> dict[str, object]:

@@ -18,9 +18,8 @@ from pic.model.register import bucket_of
 from pic.planning.ownership.memory import OwnerKind
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import CONFIG_MAP, Kind, register_namespace
+from pic.settings.kinds import register_namespace
 
-_CONFIG_MAPS = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
 _CONFLICTS = (Reason.HOST_CONFLICT, Reason.RECORD_CONFLICT, Reason.RECORD_EXISTS)
 # A lasting conflict must not make each check read whole registers.
 BUCKETS_A_CHECK = 4
@@ -82,7 +81,7 @@ class StackConflicts:
         """Return some buckets; none if they cannot be read, which the next plan reports."""
         namespace = register_namespace(self.config.settings)
         selector = f"{names.BUCKET_LABEL} in ({','.join(digits)})"
-        collection = Listing(_CONFIG_MAPS, namespace, selector)
+        collection = Listing(listing.REGISTER, namespace, selector)
         try:
             bodies = listing.list_objects(self.transport, collection) if namespace else []
         except ClusterError:
