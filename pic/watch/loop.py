@@ -341,9 +341,8 @@ class Loop:
         now = self.clock()
         is_paused = now < self.state.paused_until
         if self._news and self._may_read and schedule.is_idle(self.state, now) and not is_paused:
-            with memory.uncollected():
-                # The turn began with the lists of this resync, so they are not read twice.
-                self._evaluate(has_lists=_News.RUN not in self._news)
+            # The turn began with the lists of this resync, so they are not read twice.
+            self._evaluate(has_lists=_News.RUN not in self._news)
 
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
@@ -355,10 +354,10 @@ class Loop:
             if decision.action is LoopAction.RUN:
                 self._start_run()
             else:
-                with memory.uncollected():
-                    self._evaluate()
+                self._evaluate()
         return self.clock()
 
+    @memory.uncollected()
     def _evaluate(self, *, has_lists: bool = False) -> None:
         now = self.clock()
         is_resync = schedule.is_resync(self.state, now, self.intervals)
@@ -441,10 +440,8 @@ class Loop:
     def _finish(self, reason: str) -> None:
         self.runs.stop(self.clock(), reason)
         while self.runs.running:
-            report, check_at = self.runs.check(self.clock())
-            if report:
-                self._end_run(report)
-            else:
+            check_at = self._check_run()
+            if self.runs.running:
                 self.wakeup.wait(check_at - self.clock())
         # Only after the run: the next leader may start one at once.
         if self.presence and self._may_run:

@@ -9,8 +9,6 @@ import os
 import select
 import signal
 from collections.abc import Iterator
-from contextlib import contextmanager
-from types import TracebackType
 from typing import Self
 
 from pic.core import process_group
@@ -35,12 +33,7 @@ class Wakeup:
             os.set_blocking(descriptor, False)
         return self
 
-    def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        traceback: TracebackType | None,
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         os.close(self._writer)
         os.close(self._reader)
 
@@ -66,7 +59,7 @@ class Wakeup:
             os.read(self._reader, 65536)
 
 
-@contextmanager
+@contextlib.contextmanager
 def stop_on_signals() -> Iterator[Wakeup]:
     """Yield a wakeup whose stop is requested by SIGTERM, SIGINT and SIGHUP."""
     with Wakeup() as wakeup:

@@ -7,7 +7,7 @@ of any other part does not count as a change. The class is thread-safe.
 import json
 import math
 import threading
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field
 from typing import overload
 
@@ -56,10 +56,6 @@ class UnpackedObjects(Sequence[Raw]):
         if isinstance(index, slice):
             return UnpackedObjects(self.packed[index])
         return mapping(json.loads(self.packed[index]), "object")
-
-    def __iter__(self) -> Iterator[Raw]:
-        """Yield each object."""
-        return (mapping(json.loads(packed), "object") for packed in self.packed)
 
 
 @frozen

@@ -29,6 +29,9 @@ class ChildProcess:
         log: Logs the standard output of the child.
         wake: Called once the child has ended.
         stdin: Its standard input. `subprocess.PIPE` stays open for `tell`.
+
+    Attributes:
+        exit_code: None while the child runs.
     """
 
     def __init__(
@@ -53,14 +56,9 @@ class ChildProcess:
             # `Runs` decides when to stop it.
             start_new_session=True,
         )
-        self._exit_code: int | None = None
+        self.exit_code: int | None = None
         self._reader = threading.Thread(target=self._log_output, args=(self._process.stdout,))
         self._reader.start()
-
-    @property
-    def exit_code(self) -> int | None:
-        """The exit code; None while the child runs."""
-        return self._exit_code
 
     def tell(self, text: str) -> None:
         """Write a short text to the standard input of a child that listens, and close that."""
@@ -91,5 +89,5 @@ class ChildProcess:
                 if line.strip():
                     self._log(logs.INFO, line.rstrip("\n"))
         # Only now, so that all output of a run is in the log before its end.
-        self._exit_code = self._process.wait()
+        self.exit_code = self._process.wait()
         self._wake()

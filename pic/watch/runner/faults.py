@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 
 from pic.core.errors import EngineError, FailedError, FailureClass, RefusedError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, maps, text
 
 # Stands in place of a target for a fault of the settings, the state or the engine.
 RUN = "run"
@@ -30,7 +30,11 @@ class Fault:
 
 def of_run(report: Raw, targets: Sequence[str]) -> dict[str, Fault]:
     """Return the faults of a run, by target or under `RUN`."""
-    code, failures = report.get("exitCode"), _failures(report)
+    code = report.get("exitCode")
+    try:
+        failures = maps(report.get("failures"), "failures")
+    except MalformedError:
+        failures = []
     if faults := _of_targets(failures):
         return faults
     if code == 0 or is_refusal(report) or (code == FailedError.exit_code and failures):
@@ -67,11 +71,3 @@ def _fault(failures: Sequence[Raw]) -> Fault:
     # The failure of the whole target sorts first, and explains those of its hosts.
     first = min(failures, key=lambda it: text(it.get("host")))
     return Fault(f"the last run failed: {summary}", text(first.get("message")))
-
-
-def _failures(report: Raw) -> list[Raw]:
-    try:
-        failures = sequence(report.get("failures"), "failures")
-        return [mapping(failure, "failures[]") for failure in failures]
-    except MalformedError:
-        return []

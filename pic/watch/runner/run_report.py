@@ -10,7 +10,7 @@ from dataclasses import field
 from pic.core import logs
 from pic.core.errors import FailedError, RefusedError, SettingsError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, string_map, text
+from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
 from pic.run.plan_log import LogLine
 
 RATE_LIMITED, INVALID = "rateLimited", "invalid"
@@ -53,9 +53,8 @@ class RunReport:
 def read(content: str, exit_code: int) -> RunReport:
     """Read a report; if it is missing or malformed, only the exit code of the process counts."""
     try:
-        raw = mapping(json.loads(content), "the report")
-        return _parse(raw, exit_code)
-    except (ValueError, MalformedError):
+        return _parse(mapping(json.loads(content), "the report"), exit_code)
+    except ValueError:
         raw = {"version": 1, "exitCode": exit_code, "error": "the run ended without a report"}
         return _parse(raw, exit_code)
 
@@ -65,7 +64,9 @@ def _parse(raw: Raw, exit_code: int) -> RunReport:
         mapping(failure, "failures[]") for failure in sequence(raw.get("failures"), "failures")
     ]
     classes = {text(failure.get("class")) for failure in failures}
-    waits = [integer(failure.get("retryAfter")) or 0 for failure in _rate_limited(failures)]
+    waits = [
+        integer(it.get("retryAfter")) or 0 for it in failures if it.get("class") == RATE_LIMITED
+    ]
     return RunReport(
         exit_code,
         retry_after=max(waits, default=None),
@@ -82,19 +83,13 @@ def _line(raw: Raw) -> LogLine:
     return LogLine(level, text(raw.get("message")), string_map(raw.get("fields"), "log[].fields"))
 
 
-def _rate_limited(failures: list[Raw]) -> list[Raw]:
-    return [failure for failure in failures if failure.get("class") == RATE_LIMITED]
-
-
 def _is_temporary(exit_code: int, classes: set[str]) -> bool:
     match exit_code:
         case SettingsError.exit_code:
             return False
-        case RefusedError.exit_code:
+        case 0 | RefusedError.exit_code:
+            # A target may not have answered when pic read it, although the deployment succeeded.
             # A refused run may have failed to close a host.
-            return bool(classes - {INVALID})
-        case 0:
-            # The deployment succeeded, but a target may not have answered when pic read it.
             return bool(classes - {INVALID})
         case FailedError.exit_code if classes:
             return bool(classes - {INVALID})

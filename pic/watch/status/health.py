@@ -96,7 +96,7 @@ class Health:
                     last_success=None,
                 )
             self._state.leading, self._state.obstacle = yes, obstacle
-            self._values = replace(self._values, leader=yes)
+            self._values.leader = yes
 
     def leader_seen(self, *, is_live: bool) -> None:
         """Report whether another watcher has lately renewed the Lease."""
@@ -137,13 +137,16 @@ class Health:
             started_at, self._state.run_started_at = self._state.run_started_at, None
             self._state.checked_at = now
             self._state.failing, self._state.is_refused = failing, faults.is_refusal(report)
-            self._values = _with_run(self._values, outcome, started_at, now)
+            values = self._values
+            # A new map, since a scrape may be reading the old one.
+            values.runs = {**values.runs, outcome: values.runs.get(outcome, 0) + 1}
+            # Without a start it was an evaluation that found nothing to do. Those are not timed.
+            if started_at is not None:
+                values.durations = values.durations.plus(max(0.0, now - started_at))
             if isinstance(missed := report.get("unexpected"), list):
-                self._values = replace(
-                    self._values, unexpected=self._values.unexpected + len(missed)
-                )
+                values.unexpected += len(missed)
             if report.get("exitCode") == 0:
-                self._values = replace(self._values, last_success=self._wall())
+                values.last_success = self._wall()
 
     def evaluated(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
         """Report a plan, its notices, and how many removals the guard refuses."""
@@ -169,16 +172,16 @@ class Health:
         """Report whether each site is online, as Pangolin has just said it."""
         with self._lock:
             self._sites_read_at = self._clock()
-            self._values = replace(self._values, sites=online)
+            self._values.sites = online
 
     def hosts_checked(self, live: HostValues) -> None:
         """Report the alarms, the hosts in error, and how far the audit has come."""
         with self._lock:
-            self._values = replace(self._values, live=live)
+            self._values.live = live
 
     @property
     def values(self) -> MetricValues:
-        """The current values of the metrics."""
+        """A copy of the current values of the metrics."""
         now = self._clock()
         with self._lock:
             since = self._state.oldest_change_at
@@ -208,17 +211,6 @@ class Health:
         now = self._clock()
         with self._lock:
             return list(probes.ready(self._state, now, self._max_ages, self._targets))
-
-
-def _with_run(
-    values: MetricValues, outcome: str, started_at: float | None, now: float
-) -> MetricValues:
-    runs = {**values.runs, outcome: values.runs.get(outcome, 0) + 1}
-    durations = values.durations
-    # Without a start it was an evaluation that found nothing to do. Those are not timed.
-    if started_at is not None:
-        durations = durations.plus(max(0.0, now - started_at))
-    return replace(values, runs=runs, durations=durations)
 
 
 @contextmanager

@@ -4,18 +4,17 @@ Anything in the cluster may be able to connect, so a slow or hostile client must
 or block the kubelet.
 """
 
-import contextlib
 import io
 import shutil
 import socket
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import IO, NamedTuple, cast
+from typing import NamedTuple, cast
 
 from pic.core.errors import SettingsError
 
@@ -51,7 +50,11 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
     Raises:
         SettingsError: The address cannot be used.
     """
-    server = _bind(address, pages, seconds)
+    try:
+        server = _Server(address, pages, seconds)
+    except (OSError, OverflowError) as error:
+        host, port = address
+        raise SettingsError([f"cannot listen on {host or '*'}:{port}: {error}"]) from error
     thread = threading.Thread(
         target=server.serve_forever, args=(POLL_SECONDS,), name="web", daemon=True
     )
@@ -63,14 +66,6 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
         thread.join()
         server.shut_connections(older_than=0.0)
         server.server_close()  # waits for the threads of the connections
-
-
-def _bind(address: tuple[str, int], pages: Pages, seconds: float) -> "_Server":
-    try:
-        return _Server(address, pages, seconds)
-    except (OSError, OverflowError) as error:
-        host, port = address
-        raise SettingsError([f"cannot listen on {host or '*'}:{port}: {error}"]) from error
 
 
 class _Server(ThreadingHTTPServer):
@@ -122,15 +117,11 @@ class _Server(ThreadingHTTPServer):
         with self._lock:
             for request, since in self._connections.items():
                 if since <= newest:
-                    with contextlib.suppress(OSError):  # the client has closed it already
+                    with suppress(OSError):  # the client has closed it already
                         request.shutdown(socket.SHUT_RDWR)
 
     def handle_error(self, *_: object) -> None:
         """Log nothing when a client disconnects."""
-
-
-def _opened(body: bytes | Path) -> IO[bytes]:
-    return body.open("rb") if isinstance(body, Path) else io.BytesIO(body)
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -161,7 +152,7 @@ class _Handler(BaseHTTPRequestHandler):
         if page.status == HTTPStatus.METHOD_NOT_ALLOWED:
             self.send_header("Allow", ", ".join(ALLOWED_METHODS))
         self.send_header("Content-Type", page.content_type)
-        with _opened(page.body) as body:
+        with page.body.open("rb") if isinstance(page.body, Path) else io.BytesIO(page.body) as body:
             self.send_header("Content-Length", str(body.seek(0, io.SEEK_END)))
             self.end_headers()
             body.seek(0)

@@ -1,7 +1,8 @@
 """Exposes metrics to Prometheus; each scrape builds them from plain values."""
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
+from itertools import accumulate
 
 from prometheus_client import CollectorRegistry, ProcessCollector, generate_latest
 from prometheus_client.core import (
@@ -39,8 +40,7 @@ class Histogram:
     @property
     def cumulative(self) -> list[tuple[str, float]]:
         """The bound of each bucket, with the number of durations up to it."""
-        bounds = [*(str(bound) for bound in BUCKETS), "+Inf"]
-        return [(bound, sum(self.counts[: index + 1])) for index, bound in enumerate(bounds)]
+        return list(zip([*map(str, BUCKETS), "+Inf"], accumulate(self.counts), strict=True))
 
 
 @frozen
@@ -60,7 +60,7 @@ class HostValues:
     unread: int | None = None
 
 
-@frozen
+@dataclass(slots=True)
 class MetricValues:
     """The values of all metrics.
 
@@ -81,7 +81,7 @@ class MetricValues:
 
     version: str
     runs: Mapping[str, int] = field(default_factory=dict)
-    durations: Histogram = Histogram()
+    durations: Histogram = field(default_factory=Histogram)
     last_success: float | None = None
     hosts: Mapping[tuple[str, str], int] = field(default_factory=dict)
     notices: Mapping[str, int] = field(default_factory=dict)
@@ -103,7 +103,9 @@ def run_outcome(exit_code: object, changed: object) -> str:
 
 def families(values: MetricValues) -> Iterable[Metric]:
     """Return all metrics of pic."""
+    live = values.live
     # The library adds the suffix `_info` or `_total` to the names where Prometheus expects it.
+    # A gauge with the value None has no sample.
     return (
         InfoMetricFamily("pic_build", "The version of pic.", {"version": values.version}),
         _runs(values),
@@ -133,7 +135,21 @@ def families(values: MetricValues) -> Iterable[Metric]:
             "site",
             values.sites,
         ),
-        *_live(values.live),
+        _gauge(
+            "pic_protection_alarms",
+            "Hosts whose protection is not in force or cannot be verified, by risk.",
+            "risk",
+            live.alarms,
+        ),
+        GaugeMetricFamily("pic_hosts_in_error", "Live hosts that are in error.", live.errors),
+        GaugeMetricFamily(
+            "pic_audit_oldest_reading_timestamp_seconds",
+            "When the audit read the host that it has not read for longest, as Unix time.",
+            live.oldest_reading,
+        ),
+        GaugeMetricFamily(
+            "pic_audit_unread_hosts", "Live hosts of which the audit has no reading.", live.unread
+        ),
         GaugeMetricFamily(
             "pic_removals_refused",
             "Removals that the guard refuses now.",
@@ -166,8 +182,8 @@ def _hosts(values: MetricValues) -> Metric:
         "Hosts of the last plan, by target and state.",
         labels=["target", "state"],
     )
-    for (target, state), count in sorted(values.hosts.items()):
-        family.add_metric([target, state], count)
+    for labels, count in sorted(values.hosts.items()):
+        family.add_metric(labels, count)
     return family
 
 
@@ -177,27 +193,6 @@ def _gauge(name: str, description: str, label: str, samples: Mapping[str, float]
     for value, number in sorted(samples.items()):
         family.add_metric([value], number)
     return family
-
-
-def _live(values: HostValues) -> Iterable[Metric]:
-    # A gauge with the value None has no sample.
-    return (
-        _gauge(
-            "pic_protection_alarms",
-            "Hosts whose protection is not in force or cannot be verified, by risk.",
-            "risk",
-            values.alarms,
-        ),
-        GaugeMetricFamily("pic_hosts_in_error", "Live hosts that are in error.", values.errors),
-        GaugeMetricFamily(
-            "pic_audit_oldest_reading_timestamp_seconds",
-            "When the audit read the host that it has not read for longest, as Unix time.",
-            values.oldest_reading,
-        ),
-        GaugeMetricFamily(
-            "pic_audit_unread_hosts", "Live hosts of which the audit has no reading.", values.unread
-        ),
-    )
 
 
 class _PicCollector(Collector):

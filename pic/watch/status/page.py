@@ -61,23 +61,18 @@ class PageMaker:
     def answer(self) -> HttpPage:
         """Return the page, or that it is being made."""
         with self._lock:
-            if self._is_making() or self._is_old():
+            is_making = self._maker is not None and self._maker.is_alive()
+            is_old = self._made_at is None or self.clock() - self._made_at >= LONGEST_AGE
+            if is_old and not is_making:
                 self._start()
+            if is_old or is_making:
                 return HttpPage(HTTPStatus.SERVICE_UNAVAILABLE, _WAIT, HTML)
             if self._exit_code:
                 return HttpPage(HTTPStatus.INTERNAL_SERVER_ERROR, _FAILED)
             return HttpPage(HTTPStatus.OK, self._page, HTML)
 
-    def _is_making(self) -> bool:
-        return self._maker is not None and self._maker.is_alive()
-
-    def _is_old(self) -> bool:
-        return self._made_at is None or self.clock() - self._made_at >= LONGEST_AGE
-
     def _start(self) -> None:
-        """Start to make a page, unless one is being made."""
-        if self._is_making():
-            return
+        """Start to make a page."""
         started = threading.Event()
         # The thread that starts a child must live as long as it (`ChildProcess`), which that of a
         # request does not.

@@ -101,8 +101,7 @@ def ready(
 ) -> Iterator[ProbeLine]:
     """Yield the checks of readiness."""
     if state.obstacle:
-        reason = f"cannot get the Lease: {state.obstacle}; see the log"
-        yield ProbeLine("leader", ok=False, reason=reason)
+        yield _failed("leader", f"cannot get the Lease: {state.obstacle}; see the log")
         return
     if not state.leading:
         yield _standby(state)
@@ -110,45 +109,47 @@ def ready(
     yield ProbeLine("leader", ok=True)
     yield check_age("api", state.contact_at, now, max_ages.contact)
     if not state.synced:
-        yield ProbeLine("caches", ok=False, reason="none yet")
+        yield _failed("caches", "none yet")
     for kind, ok in sorted(state.synced.items()):
         yield ProbeLine(f"cache {kind}", ok, "" if ok else "not synced")
     faults = state.faults
     if RUN in faults:
-        yield ProbeLine("run", ok=False, reason=faults[RUN].reason)
+        yield _failed("run", faults[RUN].reason)
     elif state.failing is None:
-        yield ProbeLine("run", ok=False, reason="none has ended yet")
+        yield _failed("run", "none has ended yet")
     else:
         yield check_age("run", state.checked_at, now, max_ages.run)
     for target in targets:
-        yield _target(target, faults.get(target), is_tried=state.failing is not None)
-
-
-def _standby(state: HealthState) -> ProbeLine:
-    if state.leading is None:
-        return ProbeLine("leader", ok=False, reason="not known yet")
-    # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
-    if state.has_live_leader:
-        return ProbeLine("leader", ok=True, reason="standby")
-    return ProbeLine("leader", ok=False, reason="waiting for the Lease to be renewed or to expire")
+        yield _target(f"target {target}", faults.get(target), is_tried=state.failing is not None)
 
 
 def _target(name: str, fault: Fault | None, *, is_tried: bool) -> ProbeLine:
     if fault:
-        return ProbeLine(f"target {name}", ok=False, reason=fault.reason)
-    return ProbeLine(f"target {name}", is_tried, "" if is_tried else "not tried yet")
+        return _failed(name, fault.reason)
+    return ProbeLine(name, is_tried, "" if is_tried else "not tried yet")
+
+
+def _failed(name: str, reason: str) -> ProbeLine:
+    return ProbeLine(name, ok=False, reason=reason)
+
+
+def _standby(state: HealthState) -> ProbeLine:
+    if state.leading is None:
+        return _failed("leader", "not known yet")
+    # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
+    if state.has_live_leader:
+        return ProbeLine("leader", ok=True, reason="standby")
+    return _failed("leader", "waiting for the Lease to be renewed or to expire")
 
 
 def check_age(name: str, last: float | None, now: float, max_age: float) -> ProbeLine:
     """Check that something happened, and not too long ago."""
     if last is None:
-        return ProbeLine(name, ok=False, reason="none yet")
+        return _failed(name, "none yet")
     age = max(0.0, now - last)
     if age <= max_age:
         return ProbeLine(name, ok=True)
-    return ProbeLine(
-        name, ok=False, reason=f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
-    )
+    return _failed(name, f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s")
 
 
 def host_counts(
@@ -167,9 +168,9 @@ def host_counts(
     warned = {it.host.partition("/")[0] for it in notices if it.level is Level.WARNING and it.host}
     refused = warned.difference(*states.values())
     counts: dict[tuple[str, str], int] = {}
-    for target in targets:
-        held = sum(states[target].values())
-        counts[target, "declared"] = len(states[target]) - held
+    for target, hosts in states.items():
+        held = sum(hosts.values())
+        counts[target, "declared"] = len(hosts) - held
         counts[target, "held"] = held
         counts[target, "refused"] = len(refused)
     return counts
