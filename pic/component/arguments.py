@@ -101,8 +101,7 @@ def _ingress_problems(ingresses: object) -> Iterator[str]:
         return
     items = ingresses if isinstance(ingresses, list | tuple) else [ingresses]
     wrong = (it for it in items if not isinstance(it, pulumi.Resource | GroupMembers))
-    wrong = (it for it in wrong if not _is_pending(it))
-    if kinds := sorted({type(it).__name__ for it in wrong}):
+    if kinds := sorted({type(it).__name__ for it in wrong if not _is_pending(it)}):
         yield (
             f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
             f" HTTPRoutes of your program, or {component_wording.current().group()} that has them"

@@ -124,7 +124,7 @@ class _Deployment:
         others = ((clusters[it.provider], it.ref) for it in objects.objects)
         request = ComponentRequest(
             past.identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
-            _with_sources(arguments.settings(values)),
+            _settings(values),
             cluster,
             past,
             None if self.ingresses is None else sources,
@@ -147,9 +147,8 @@ class _Deployment:
         """Return the outputs in a unit test, which has no cluster, state or target."""
         if UNKNOWN in values.values():
             return {HOSTS: UNKNOWN}
-        settings = _with_sources(arguments.settings(values))
         listed = None if self.ingresses is None else objects
-        return {HOSTS: mocked.hosts(self.name, settings, listed, awaited, children.warn)}
+        return {HOSTS: mocked.hosts(self.name, _settings(values), listed, awaited, children.warn)}
 
     async def _clusters(
         self, objects: Given, awaited: Given
@@ -174,7 +173,7 @@ class _Deployment:
 
 def _sources(objects: Given, earlier: frozenset[Ref] | None, values: Raw) -> frozenset[Ref]:
     """Return the sources that count: the given ones, and earlier ones that may be among them."""
-    sources = objects.sources | objects.services(every=bool(values.get("portPolicy")))
+    sources = objects.sources(every_service=bool(values.get("portPolicy")))
     if earlier and not objects.is_complete:
         sources |= earlier
     if earlier and objects.has_unnamed_service:
@@ -215,6 +214,9 @@ async def _resolved(values: Mapping[str, object]) -> dict[str, object]:
     return {key: await given.resolved(it) for key, it in outputs.items()}
 
 
-def _with_sources(values: Raw) -> Raw:
-    """Let the Gateways imply their routes."""
-    return {"sources": ["ingress", "httproute"], **values} if values.get("gateways") else values
+def _settings(values: Raw) -> Raw:
+    """Return the unparsed settings, in which the Gateways imply their routes."""
+    settings = arguments.settings(values)
+    if settings.get("gateways"):
+        return {"sources": ["ingress", "httproute"], **settings}
+    return settings

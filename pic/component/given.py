@@ -19,11 +19,12 @@ from pic.component.wire import UNKNOWN, GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw, mapping, sequence, text
+from pic.core.json_values import Raw, sequence, text
 from pic.engine.drive import private_kubeconfig
 from pic.model.names import GATEWAY_API, SERVICE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE
+from pic.snapshot.loose import part
 from pic.snapshot.parse import lists_ports
 
 _RELEASE = "kubernetes:helm.sh/v3:Release"
@@ -92,17 +93,19 @@ class Given:
     has_unnamed_service: bool = False
     memberless: list[str] = field(default_factory=list)
 
-    @property
-    def sources(self) -> frozenset[Ref]:
-        """Its Ingresses and HTTPRoutes."""
-        return frozenset(it.ref for it in self.objects if it.ref.kind in SOURCE_KINDS)
+    def sources(self, *, every_service: bool) -> frozenset[Ref]:
+        """Return its Ingresses, its HTTPRoutes and its Services that list ports.
 
-    def services(self, *, every: bool) -> frozenset[Ref]:
-        """Return its Services that list ports, or every one: not all annotations are known."""
-        services = [it for it in self.objects if it.ref.kind == SERVICE]
-        if every:
-            return frozenset({*self.released, *(it.ref for it in services)})
-        return frozenset(it.ref for it in services if lists_ports(it.body))
+        Args:
+            every_service: Count all Services, since not all of their annotations are known.
+        """
+        sources = frozenset(
+            it.ref
+            for it in self.objects
+            if it.ref.kind in SOURCE_KINDS
+            or (it.ref.kind == SERVICE and (every_service or lists_ports(it.body)))
+        )
+        return sources | self.released if every_service else sources
 
 
 async def resolved(value: object) -> object:
@@ -247,8 +250,8 @@ def _name(urn: str) -> str:
 
 
 def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
-    urn, body = text(found.get("urn")), _map(wire.revealed(found.get("state")))
-    metadata = _map(body.get("metadata"))
+    urn, body = text(found.get("urn")), part(wire.revealed(found.get("state")))
+    metadata = part(body, "metadata")
     names = text(metadata.get("namespace")), text(metadata.get("name"))
     is_named = bool(names[1]) and UNKNOWN not in names
     is_known = is_named and not wire.has_unknown(shape(body))
@@ -267,7 +270,7 @@ def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
 
 def _add_release(given: Given, name: str, found: Raw) -> None:
     """Add the sources of a Helm release, of which the engine knows only the names."""
-    listed = _map(wire.revealed(found.get("state"))).get("resourceNames")
+    listed = part(wire.revealed(found.get("state"))).get("resourceNames")
     if not isinstance(listed, Mapping) or wire.has_unknown(listed):
         given.is_complete = False
         given.unknown.append(name)
@@ -282,15 +285,14 @@ def _add_release(given: Given, name: str, found: Raw) -> None:
 
 
 def _released(kind: str, names: object, release: Raw) -> list[Ref]:
-    default = text(_map(release.get("state")).get("namespace"))
+    default = text(part(release, "state").get("namespace"))
     parts = (text(it).rpartition("/") for it in sequence(names, "resourceNames"))
     return [Ref(kind, namespace or default, short) for namespace, _, short in parts]
 
 
 def shape(body: Raw) -> Sequence[object]:
     """Return what a program decides of an object."""
-    metadata = _map(body.get("metadata"))
-    return [*map(metadata.get, _SHAPING), body.get("spec")]
+    return [*map(part(body, "metadata").get, _SHAPING), body.get("spec")]
 
 
 async def cluster_of(provider: str) -> ProviderCluster:
@@ -301,7 +303,7 @@ async def cluster_of(provider: str) -> ProviderCluster:
     """
     keys = "kubeconfig", "context", "cluster", "renderYamlToDirectory"
     if provider:
-        stored = _map((await looked_up(provider)).get("state"))
+        stored = part(await looked_up(provider), "state")
     else:
         stored = {key: pulumi.runtime.get_config(f"kubernetes:{key}") for key in keys}
     kubeconfig, context, *others = (text(wire.revealed(stored.get(key))) for key in keys)
@@ -344,7 +346,3 @@ async def looked_up(urn: str) -> Raw:
 def _provider(found: Raw) -> str:
     # A reference ends with the id of the provider.
     return text(found.get("provider")).rpartition("::")[0]
-
-
-def _map(value: object) -> Raw:
-    return mapping(value, "it") if isinstance(value, Mapping) else {}

@@ -57,8 +57,7 @@ def hosts(
         SettingsError: A setting is wrong.
     """
     objects = listed.objects if listed else []
-    has_ports = bool(values.get("portPolicy"))
-    sources = listed.sources | listed.services(every=has_ports) if listed else None
+    sources = listed.sources(every_service=bool(values.get("portPolicy"))) if listed else None
     config = stack_config.of_component(ComponentRecord("", name, values, sources))
     if problems := [*planning.route_problems(objects, config.settings)]:
         raise SettingsError(problems)

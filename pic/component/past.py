@@ -1,6 +1,6 @@
 """Finds what a component has deployed before, and refuses what would lose it. No I/O."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import field
 from itertools import chain, count
 
@@ -75,7 +75,9 @@ def of(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
         urns = {urn, record.urn if record else urn}
         own = [found.pop(it) for it in sorted(urns & found.keys())]
         children = [child for it in own for child in it.children if not child.get("delete")]
-        stored = {**(record.outputs if record else {}), **_hosts(outputs)}
+        stored = dict(record.outputs if record else {})
+        if hosts_output.NAME in outputs:
+            stored[hosts_output.NAME] = outputs[hosts_output.NAME]
         state = components.as_stack(children, stored)
     except MalformedError as error:
         raise unreadable(str(error)) from error
@@ -92,10 +94,6 @@ def unreadable(reason: str) -> EngineError:
     return EngineError(
         f"pic cannot read the state of this stack, and so changes no host: {reason.rstrip('.')}"
     )
-
-
-def _hosts(outputs: Raw) -> Raw:
-    return {name: it for name, it in outputs.items() if name == hosts_output.NAME}
 
 
 def check_cluster(past: ComponentState, cluster_id: str) -> None:
@@ -137,13 +135,10 @@ def check_moved(
         is_aliased = any(other.name in earlier for earlier in names.values())
         if other.name in names or (is_aliased and not is_same):
             continue
-        shared = sorted({*_hosts_of(other)} & {*hosts})
+        theirs = {components.name_of(it).partition("/")[0] for it in other.children}
+        shared = sorted(theirs.intersection(hosts))
         if other.children and (is_same or shared):
             raise RefusedError(_moved(past, other, shared, is_stored=is_stored))
-
-
-def _hosts_of(component: StoredComponent) -> Iterator[str]:
-    return (components.name_of(it).partition("/")[0] for it in component.children)
 
 
 def _moved(

@@ -129,24 +129,20 @@ class ComponentReader:
     def _gathered(
         self, config: StackConfig, transport: Transport, request: ComponentRequest
     ) -> RunContext:
-        past = request.past
         mode = ReadMode.REFRESH if request.may_refresh else ReadMode.PLAN
         detail_reader = DetailReader(self.environment, read_options=ReadOptions(mode), deploys=True)
-        if request.is_preview:
-            objects = previewing.changing([*request.objects, *request.awaited], past.entries)
-            preview = previewing.PreviewReader(transport, detail_reader, objects, self.info)
-            context = run_context.gather(config, preview)
-            for name in map(
-                "/".join, sorted(context.detail_reader.future_secrets - {*context.snapshot.secrets})
-            ):
-                self.info(
-                    f"pic cannot use the Secret {name} yet, and this preview assumes that it will."
-                    " If the program makes the Secret, pic waits for it only if it is in"
-                    f" {component_wording.argument('dependsOn')}"
-                )
-        else:
+        if not request.is_preview:
             context = run_context.gather(config, readers.ClusterReader(transport, detail_reader))
-            context = pending_deletions.wait_and_replan(context, self.environment, Clock(self.info))
+            return pending_deletions.wait_and_replan(context, self.environment, Clock(self.info))
+        objects = previewing.changing([*request.objects, *request.awaited], request.past.entries)
+        preview = previewing.PreviewReader(transport, detail_reader, objects, self.info)
+        context = run_context.gather(config, preview)
+        for key in sorted(context.detail_reader.future_secrets - {*context.snapshot.secrets}):
+            self.info(
+                f"pic cannot use the Secret {'/'.join(key)} yet, and this preview assumes that it"
+                " will. If the program makes the Secret, pic waits for it only if it is in"
+                f" {component_wording.argument('dependsOn')}"
+            )
         return context
 
     def _connected(self, cluster: ProviderCluster, settings: Settings) -> Transport:
@@ -186,7 +182,11 @@ def route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[st
     """Yield what the settings lack for the HTTPRoutes that the program names."""
     if settings.capabilities.records and settings.reads(HTTP_ROUTE):
         # A DNS record needs no entry in pic:gateways, which would expose the routes of the Gateway.
-        objects = [it for it in objects if it.body and not _requests_record(it)]
+        objects = [
+            it
+            for it in objects
+            if it.body and DNS_REGISTER not in part(it.body, "metadata", "annotations")
+        ]
     routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
     if routes and not (settings.gateways and settings.reads(HTTP_ROUTE)):
         yield (
@@ -194,10 +194,6 @@ def route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[st
             f' such as ["infra/public"], and leave out {wording.setting("sources")} or add'
             ' "httproute" to it'
         )
-
-
-def _requests_record(source: Object) -> bool:
-    return DNS_REGISTER in part(source.body, "metadata", "annotations")
 
 
 def _refuse_unread(errors: Mapping[str, TargetError]) -> None:

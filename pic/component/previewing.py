@@ -16,8 +16,7 @@ from pic.settings.kinds import INGRESS, NAMESPACE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch, overlay
-
-NOT_FOUND = 404
+from pic.snapshot.loose import part
 
 
 def changing(objects: Sequence[Object], entries: Sequence[Raw]) -> list[Object]:
@@ -32,8 +31,7 @@ def changing(objects: Sequence[Object], entries: Sequence[Raw]) -> list[Object]:
 
 
 def _form(body: Raw) -> Sequence[object]:
-    metadata = body.get("metadata")
-    return [shape(body), metadata.get("uid") if isinstance(metadata, dict) else None]
+    return [shape(body), part(body, "metadata").get("uid")]
 
 
 @frozen
@@ -57,26 +55,24 @@ class PreviewReader:
             raw = readers.with_classes(raw, transport)
         files = branch.as_read(RawSnapshot(bodies), settings)
         snapshot = readers.assembled(overlay.lay_over(raw, files))
-        detail_reader = replace(
-            self.detail_reader, future_secrets=self._secrets(snapshot, settings)
-        )
-        return Reading(self._with_services(snapshot), self.transport, detail_reader)
-
-    def _secrets(self, snapshot: Snapshot, settings: Settings) -> frozenset[tuple[str, str]]:
-        """Return the Secrets that new or changed sources name: the program may make them too."""
-        if not settings.reads_secrets:
-            return frozenset()
         refs = {it.ref for it in self.objects}
-        changing = tuple(it for it in snapshot.ingresses if it.about in refs)
-        return frozenset(locks.needed_secrets(replace(snapshot, ingresses=changing), settings))
+        changed = tuple(it for it in snapshot.ingresses if it.about in refs)
+        # The program may also make the Secrets that new or changed sources name.
+        secrets = frozenset(
+            locks.needed_secrets(replace(snapshot, ingresses=changed), settings)
+            if settings.reads_secrets
+            else ()
+        )
+        detail_reader = replace(self.detail_reader, future_secrets=secrets)
+        return Reading(self._with_services(snapshot, changed), self.transport, detail_reader)
 
-    def _with_services(self, snapshot: Snapshot) -> Snapshot:
+    def _with_services(self, snapshot: Snapshot, changed: Sequence[Ingress]) -> Snapshot:
         """Add the Services that new backends name: the program need not have given them."""
         if snapshot.services is None:
             return snapshot
-        refs, ports = {it.ref for it in self.objects}, dict[tuple[str, str], set[int]]()
+        ports: dict[tuple[str, str], set[int]] = {}
         live = snapshot.services_by_key()
-        for source in (it for it in snapshot.ingresses if it.about in refs):
+        for source in changed:
             for backend in _backends(source):
                 key = backend.namespace or source.namespace, backend.service
                 if key not in live and isinstance(backend.port, int):
@@ -115,7 +111,7 @@ class _WithNamespaces:
             return self.transport.get(path)
         except StatusError as error:
             name = path.removeprefix(f"{CORE}/namespaces/")
-            if error.status == NOT_FOUND and name in self.names:
+            if error.status == 404 and name in self.names:
                 return {"metadata": {"name": name}}
             raise
 

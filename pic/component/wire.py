@@ -1,7 +1,7 @@
 """Reads values in the form that the engine's protocol gives them."""
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 from pulumi.resource import DependencyResource
 
@@ -44,10 +44,9 @@ def revealed(value: object) -> object:
 
 def has_unknown(value: object) -> bool:
     """Say whether only a deployment will know some part of a value."""
-    items: Iterable[object] = ()
-    if isinstance(value, Mapping | list):
-        items = value.values() if isinstance(value, Mapping) else value
-    return value == UNKNOWN or any(map(has_unknown, items))
+    if isinstance(value, Mapping):
+        value = list(value.values())
+    return any(map(has_unknown, value)) if isinstance(value, list) else value == UNKNOWN
 
 
 def is_group(token: str) -> bool:
@@ -60,16 +59,17 @@ def resources(value: object) -> list[object]:
 
     The SDK would drop the URN of a resource for which it has no class, such as an HTTPRoute.
     """
-    if not isinstance(value, Mapping | list):
+    if isinstance(value, Mapping):
+        if value.get(_SIGNATURE) == _RESOURCE:
+            return [DependencyResource(value["urn"])]
+        if value.get(_SIGNATURE) in (_SECRET, _OUTPUT):
+            items = resources(value.get("value", UNKNOWN))
+            groups = [it for it in value.get("dependencies", ()) if is_group(token_of(it))]
+            return [GroupMembers(groups, items)] if groups else items
+        value = list(value.values())
+    if not isinstance(value, list):
         return [value]
-    if isinstance(value, Mapping) and value.get(_SIGNATURE) == _RESOURCE:
-        return [DependencyResource(value["urn"])]
-    if isinstance(value, Mapping) and value.get(_SIGNATURE) in (_SECRET, _OUTPUT):
-        items = resources(value.get("value", UNKNOWN))
-        groups = [it for it in value.get("dependencies", ()) if is_group(token_of(it))]
-        return [GroupMembers(groups, items)] if groups else items
-    listed = value.values() if isinstance(value, Mapping) else value
-    return [it for item in listed for it in ([item] if item == {} else resources(item))]
+    return [it for item in value for it in ([item] if item == {} else resources(item))]
 
 
 def token_of(urn: str) -> str:

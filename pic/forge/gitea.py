@@ -14,6 +14,7 @@ from pic.core.json_values import text
 from pic.forge.github import GitHub
 from pic.forge.http import DeniedError, Json, MissingError
 from pic.forge.interface import LONGEST_REPORT, REPORT, Act, Comment, PullRequest, Report
+from pic.snapshot.loose import part
 
 NO_SNAPSHOT = "On Gitea and Forgejo, a review cannot read a snapshot."
 NO_ACKNOWLEDGEMENT = (
@@ -53,12 +54,12 @@ class Gitea(GitHub):
 
     def target(self) -> str:
         """Return the last commit of the target branch; empty outside of a pull request."""
-        return text(_at(self._event, "pull_request", "base", "sha"))
+        return text(part(self._event, "pull_request", "base").get("sha"))
 
     def reviewed(self) -> Iterator[PullRequest]:
         """Yield the open pull requests that still have the commit of the review."""
         own = self._event.get("pull_request")
-        commit = text(_at(own, "head", "sha") if own else self._run.get("head_sha"))
+        commit = text(part(own, "head").get("sha") if own else self._run.get("head_sha"))
         if not commit:
             raise SettingsError(["the event of this job names no commit of a pull request"])
         for pull in self._open():
@@ -85,12 +86,14 @@ class Gitea(GitHub):
 
     def own_run(self) -> str:
         """Return the address of the list of runs."""
-        return f"{text(_at(self._event, 'repository', 'html_url'))}/actions"
+        return f"{text(part(self._event, 'repository').get('html_url'))}/actions"
 
     def comments(self, number: int) -> Iterator[Comment]:
         """Yield the comments of a pull request, the oldest first. This list has no pages."""
         for item in self._api.get(f"issues/{number}/comments"):
-            written = Act(str(_at(item, "user", "id")), datetime.fromisoformat(item["created_at"]))
+            written = Act(
+                str(part(item, "user").get("id")), datetime.fromisoformat(item["created_at"])
+            )
             changed = datetime.fromisoformat(item["updated_at"])
             yield Comment(item["id"], item["body"], written, changed)
 
@@ -101,9 +104,3 @@ class Gitea(GitHub):
             ForgeError: Always.
         """
         raise ForgeError(NO_ACKNOWLEDGEMENT)
-
-
-def _at(value: object, *path: str) -> object:
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value

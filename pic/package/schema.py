@@ -54,7 +54,7 @@ _OF_HOST: Mapping[str, tuple[Raw, str]] = {
     "port": (_TYPES[int], "The public number of a port."),
 }
 _TRUSTED: tuple[Raw, str] = (
-    {"type": "array", "items": _STRING},
+    _STRINGS,
     "Middlewares, policies, annotations and classes that let nobody in for having a local address.",
 )
 _OF_GATEWAY = {
