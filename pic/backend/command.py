@@ -14,7 +14,6 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
-from types import FrameType
 from typing import IO, TYPE_CHECKING, TypeAlias
 
 from pic.backend import installation, passphrase
@@ -69,10 +68,7 @@ class Command:
         code: The exit code of the last command.
     """
 
-    def __init__(
-        self, environment: Mapping[str, str] = os.environ, platform: str = sys.platform
-    ) -> None:
-        del platform  # callers may pass it, but every system has the supervisor
+    def __init__(self, environment: Mapping[str, str] = os.environ) -> None:
         path = installation.find_cli(environment)
         if not path:
             raise EngineError(
@@ -137,7 +133,7 @@ class Command:
         """Pass signals on: the first two ask the engine to stop, the third ends it."""
         count = 0
 
-        def pass_on(_number: int, _frame: FrameType | None) -> None:
+        def pass_on(*_: object) -> None:
             nonlocal count
             count += 1
             self.interrupted = True
@@ -162,25 +158,26 @@ def _read(
     process: "subprocess.Popen[str]", on_output: OnOutput | None, on_error: OnOutput | None
 ) -> tuple[str, str, bool]:
     """Read both streams to their ends, line by line; also return whether the process has hung."""
-    lines: dict[str, list[str]] = {"out": [], "err": []}
+    out: list[str] = []
+    err: list[str] = []
     heard, stopped = time.monotonic(), math.inf
 
-    def consume(name: str, stream: IO[str], on_line: OnOutput | None) -> None:
+    def consume(lines: list[str], stream: IO[str], on_line: OnOutput | None) -> None:
         nonlocal heard
         for line in stream:
             heard = time.monotonic()
             if on_line:
                 on_line(line.rstrip("\n"))
             else:
-                lines[name].append(line)
+                lines.append(line)
 
-    errors = threading.Thread(target=consume, args=("err", process.stderr, on_error), daemon=True)
-    output = threading.Thread(target=consume, args=("out", process.stdout, on_output), daemon=True)
-    for thread in (errors, output):
+    streams = (err, process.stderr, on_error), (out, process.stdout, on_output)
+    threads = [threading.Thread(target=consume, args=it, daemon=True) for it in streams]
+    for thread in threads:
         thread.start()
     # Python runs a signal handler when a blocking call returns or is interrupted. A signal that
     # arrives just before the call is handled at its end, so the call is kept short.
-    while reading := [thread for thread in (errors, output) if thread.is_alive()]:
+    while reading := [thread for thread in threads if thread.is_alive()]:
         reading[0].join(SIGNAL_DELAY_SECONDS)
         now = time.monotonic()
         if now - stopped > GRACE_SECONDS:
@@ -188,7 +185,7 @@ def _read(
         elif now - heard > SILENCE_SECONDS and stopped == math.inf:
             stopped = now
             process_group.interrupt(process)
-    return "".join(lines["out"]), "".join(lines["err"]), stopped < math.inf
+    return "".join(out), "".join(err), stopped < math.inf
 
 
 def checked(answer: CommandResult) -> CommandResult:

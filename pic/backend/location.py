@@ -18,20 +18,19 @@ def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     url = (
         environment.get("PULUMI_BACKEND_URL")
         or project_file.backend(root)
-        or _of_login(_credentials(environment))
+        or _of_login(environment)
     )
     return stores.absolute(url, root)
 
 
-def _credentials(environment: Mapping[str, str]) -> Path:
-    folder = environment.get("PULUMI_CREDENTIALS_PATH") or environment.get("PULUMI_HOME")
-    if folder:
-        return Path(folder) / "credentials.json"
-    return Path(environment.get("HOME") or Path.home()) / ".pulumi" / "credentials.json"
-
-
-def _of_login(file: Path) -> str:
+def _of_login(environment: Mapping[str, str]) -> str:
+    folder = (
+        environment.get("PULUMI_CREDENTIALS_PATH")
+        or environment.get("PULUMI_HOME")
+        or Path(environment.get("HOME") or Path.home(), ".pulumi")
+    )
     try:
-        return str(json.loads(file.read_text(encoding="utf-8"))["current"] or "")
+        content = Path(folder, "credentials.json").read_text(encoding="utf-8")
+        return str(json.loads(content)["current"] or "")
     except (OSError, ValueError, KeyError, TypeError):
         return ""

@@ -11,6 +11,7 @@ import math
 import re
 import socket
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import field
 from datetime import UTC, datetime
 from enum import Enum
@@ -82,7 +83,11 @@ class Judge:
             for record in self.records
             if _is_of(lock, record)
         }
-        if ProcessState.RUNNING in fates or self._may_run_here(lock, fates):
+        # Such as `pulumi refresh`, which runs no program that could write a record.
+        may_run_here = (
+            not fates and lock.host == self.host and processes.is_cli(lock.pid, self.proc)
+        )
+        if ProcessState.RUNNING in fates or may_run_here:
             return LockOwner.RUNNING
         return LockOwner.ENDED if fates == {ProcessState.ENDED} else LockOwner.UNKNOWN
 
@@ -103,10 +108,6 @@ class Judge:
         return all(
             processes.fate(it.process, self.proc) is not ProcessState.RUNNING for it in self.records
         )
-
-    def _may_run_here(self, lock: Lock, fates: set[ProcessState]) -> bool:
-        # Such as `pulumi refresh`, which runs no program that could write a record.
-        return not fates and lock.host == self.host and processes.is_cli(lock.pid, self.proc)
 
 
 def parse(message: str) -> tuple[Lock, ...] | None:
@@ -161,10 +162,12 @@ def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
     Raises:
         EngineError: The store cannot be used.
     """
-    place = folder(stack)
-    names = files(store.names(place))
-    locks = {name: _read_or_none(store.read(place, name)) for name in names}
-    return {name: lock for name, lock in locks.items() if lock}
+    place, locks = folder(stack), {}
+    for name in files(store.names(place)):
+        if (content := store.read(place, name)) is not None:
+            with suppress(ValueError):
+                locks[name] = read(content)
+    return locks
 
 
 def remove_dead(store: Store, stack: str, judge: Judge) -> tuple[Lock, ...]:
@@ -178,13 +181,6 @@ def remove_dead(store: Store, stack: str, judge: Judge) -> tuple[Lock, ...]:
     dead = {name: lock for name, lock in read_all(store, stack).items() if judge.is_dead(lock)}
     store.remove(folder(stack), sorted(dead))
     return tuple(dead.values())
-
-
-def _read_or_none(content: bytes | None) -> Lock | None:
-    try:
-        return None if content is None else read(content)
-    except ValueError:
-        return None
 
 
 def _is_of(lock: Lock, record: RunRecord) -> bool:

@@ -117,8 +117,7 @@ def read(folder: Path, key: str) -> tuple[RunRecord, ...]:
     """Return the records of a stack; none from a folder to which others have access."""
     if not private_folder.is_private(folder):
         return ()
-    records = (_read(path) for path in _paths(folder / FOLDER, key))
-    return tuple(record for record in records if record)
+    return tuple(filter(None, map(_read, _paths(folder / FOLDER, key))))
 
 
 def _fields(machine: Machine, since: float, until: float) -> dict[str, object]:

@@ -5,12 +5,11 @@ for buckets and tables are optional, and imported only for such a backend.
 """
 
 import base64
-import contextlib
 import hashlib
 import importlib
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Protocol
@@ -70,12 +69,19 @@ def open_store(
         return
     match parts.scheme:
         case "s3":
-            yield _bucket(_import("obstore", "obstore", load), parts, query)
+            obstore = _import("obstore", "obstore", load)
+            with _as_engine_error(obstore.exceptions.BaseError):
+                bucket = obstore.store.S3Store(**bucket_options(parts, query))
+            yield BucketStore(obstore.exceptions, bucket, _base(parts, query))
         case "postgres":
-            with _table(
-                _import("psycopg", "psycopg[binary]", load), parts, query, environment
-            ) as store:
-                yield store
+            psycopg = _import("psycopg", "psycopg[binary]", load)
+            keywords = {str(it.keyword, "ascii") for it in psycopg.pq.Conninfo.get_defaults()}
+            options = table_options(parts, query, environment, keywords)
+            with _as_engine_error(psycopg.Error):
+                connection = psycopg.connect(**options, autocommit=True)
+            with connection:
+                table = query.get("table", "pulumi_state")
+                yield TableStore(psycopg, connection, table, _base(parts, query))
         case "http" | "https" | "":
             yield NoStore()
         case other:
@@ -113,19 +119,19 @@ class FolderStore:
 
     def names(self, folder: str) -> list[str]:
         """Return the names of the files in a folder."""
-        with _as_engine_error(OSError), contextlib.suppress(FileNotFoundError):
+        with _as_engine_error(OSError), suppress(FileNotFoundError):
             return os.listdir(self.root / folder)  # noqa: PTH208 - only names are needed
         return []
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of a file; None if it does not exist."""
-        with _as_engine_error(OSError), contextlib.suppress(FileNotFoundError):
+        with _as_engine_error(OSError), suppress(FileNotFoundError):
             return (self.root / folder / name).read_bytes()
         return None
 
     def modified(self, folder: str, name: str) -> datetime | None:
         """Return when a file was last written; None if it does not exist."""
-        with _as_engine_error(OSError), contextlib.suppress(FileNotFoundError):
+        with _as_engine_error(OSError), suppress(FileNotFoundError):
             return datetime.fromtimestamp((self.root / folder / name).stat().st_mtime, UTC)
         return None
 
@@ -136,7 +142,7 @@ class FolderStore:
 
     def _unlink(self, path: Path) -> bool:
         path.with_name(f"{path.name}{ATTRIBUTES}").unlink(missing_ok=True)
-        with contextlib.suppress(FileNotFoundError):
+        with suppress(FileNotFoundError):
             path.unlink()
             return True
         return False
@@ -156,7 +162,8 @@ def folder(url: str, root: Path) -> FolderStore | None:
     if parts.scheme != "file":
         return None
     prefix = dict(parse_qsl(parts.query)).get("prefix", "")
-    return FolderStore(Path(f"{_folder(url, root)}/{prefix}.pulumi"))
+    path = absolute(url, root).removeprefix(FILE).partition("?")[0]
+    return FolderStore(Path(f"{Path(unquote(path))}/{prefix}.pulumi"))
 
 
 @frozen
@@ -164,43 +171,40 @@ class BucketStore:
     """A bucket. S3 does not say which of the removed objects existed, so all of them count.
 
     Attributes:
-        obstore: The package.
+        errors: The module with the exceptions of obstore.
         bucket: A store of that package.
         base: The prefix of all keys.
     """
 
-    obstore: Any
+    errors: Any
     bucket: Any
     base: str
 
     def names(self, folder: str) -> list[str]:
         """Return the names of the objects below a folder."""
         prefix = f"{self.base}.pulumi/{folder}/"
-        with _as_engine_error(self.obstore.exceptions.BaseError):
+        with _as_engine_error(self.errors.BaseError):
             pages = list(self.bucket.list(prefix))
         return [entry["path"].removeprefix(prefix) for page in pages for entry in page]
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of an object; None if it does not exist."""
-        with _as_engine_error(self.obstore.exceptions.BaseError):
-            try:
-                answer = self.bucket.get(_key(self.base, folder, name))
-                return bytes(answer.bytes())
-            except (FileNotFoundError, self.obstore.exceptions.NotFoundError):
-                return None
+        missing = FileNotFoundError, self.errors.NotFoundError
+        with _as_engine_error(self.errors.BaseError), suppress(*missing):
+            return bytes(self.bucket.get(_key(self.base, folder, name)).bytes())
+        return None
 
     def modified(self, folder: str, name: str) -> datetime | None:
         """Return when an object was last written; None if it does not exist."""
-        with _as_engine_error(self.obstore.exceptions.BaseError):
-            try:
-                written: datetime = self.bucket.head(_key(self.base, folder, name))["last_modified"]
-            except (FileNotFoundError, self.obstore.exceptions.NotFoundError):
-                return None
-        return written
+        missing = FileNotFoundError, self.errors.NotFoundError
+        with _as_engine_error(self.errors.BaseError), suppress(*missing):
+            written: datetime = self.bucket.head(_key(self.base, folder, name))["last_modified"]
+            return written
+        return None
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove objects. The package sends a thousand keys in one request."""
-        with _as_engine_error(self.obstore.exceptions.BaseError):
+        with _as_engine_error(self.errors.BaseError):
             self.bucket.delete([f"{self.base}.pulumi/{folder}/{name}" for name in names])
         return len(names)
 
@@ -260,28 +264,6 @@ def _key(base: str, folder: str, name: str) -> str:
     return "/".join(filter(None, (f"{base}.pulumi", folder, name)))
 
 
-def _bucket(obstore: Any, parts: SplitResult, query: Query) -> BucketStore:
-    with _as_engine_error(obstore.exceptions.BaseError):
-        bucket = obstore.store.S3Store(**bucket_options(parts, query))
-    return BucketStore(obstore, bucket, _base(parts, query))
-
-
-@contextmanager
-def _table(
-    psycopg: Any,
-    parts: SplitResult,
-    query: Query,
-    environment: Mapping[str, str],
-) -> Iterator[TableStore]:
-    keywords = {str(option.keyword, "ascii") for option in psycopg.pq.Conninfo.get_defaults()}
-    options = table_options(parts, query, environment, keywords)
-    with _as_engine_error(psycopg.Error):
-        connection = psycopg.connect(**options, autocommit=True)
-    with connection:
-        table = query.get("table", "pulumi_state")
-        yield TableStore(psycopg, connection, table, _base(parts, query))
-
-
 def _content(value: Any) -> bytes:
     """Return a file from its column: json, or bytea in a table of an old release of the CLI."""
     return value if isinstance(value, bytes) else base64.b64decode(value["data"])
@@ -293,11 +275,6 @@ def absolute(url: str, root: Path) -> str:
         return url
     path, mark, query = url.removeprefix(FILE).partition("?")
     return f"{FILE}{_expanded(path, root)}{mark}{query}"
-
-
-def _folder(url: str, root: Path) -> Path:
-    path = absolute(url, root).removeprefix(FILE).partition("?")[0]
-    return Path(unquote(path))
 
 
 def _expanded(path: str, root: Path) -> Path:
