@@ -6,13 +6,14 @@ import shutil
 import tempfile
 from collections.abc import Iterator
 from dataclasses import replace
+from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import assert_never
 
 from pic.backend import locks, obstacles, passphrase, run_records, state, stores, unreadable_locks
 from pic.backend.command import CommandResult
-from pic.backend.locks import Judge, Lock, LockOwner
-from pic.backend.stores import FolderStore
+from pic.backend.locks import Judge, LockOwner
 from pic.cli.doctor.project import PROJECT_FILE, CheckedStack
 from pic.core import private_folder, wording
 from pic.core.json_values import mapping, sequence, text
@@ -24,7 +25,6 @@ from pic.targets.base.doctor_context import DoctorContext
 
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
-UNKNOWN_STACK = "the name of the stack is unknown"
 _USER_INFO = re.compile(r"//[^/@]*@")
 
 
@@ -42,14 +42,17 @@ def examine(context: DoctorContext, stack: CheckedStack, *, has_project: bool) -
     if reason:
         yield from (skipped(name, reason) for name in ("backend", *CHECKS))
         return
-    findings = run_check("backend", lambda: _backend(context, stack))
+    findings = run_check("backend", lambda: _backend(context, stack.name))
     yield from findings
     if any(finding.is_failure for finding in findings):
         yield from (skipped(name, "the state backend does not answer") for name in CHECKS)
-        return
-    yield from run_check("passphrase", lambda: _passphrase(context, stack))
-    yield from run_check("locks", lambda: _locks(context, stack))
-    yield from run_check("state", lambda: _state(context, stack))
+    elif stack.name:
+        settings = stack.settings or Settings()
+        yield from run_check("passphrase", partial(_passphrase, context, stack.name))
+        yield from run_check("locks", partial(_locks, context, stack.name, settings))
+        yield from run_check("state", partial(_state, context, stack.name, settings))
+    else:
+        yield from (skipped(name, "the name of the stack is unknown") for name in CHECKS)
 
 
 def _url(context: DoctorContext) -> str:
@@ -58,52 +61,46 @@ def _url(context: DoctorContext) -> str:
     return text(mapping(json.loads(result.stdout), "whoami").get("url")) if result.code == 0 else ""
 
 
-def _backend(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
+def _backend(context: DoctorContext, stack: str | None) -> Iterator[Finding]:
     result = context.run_pulumi("stack", "ls", "--json")
     if result.code != 0:
+        damage = None
+        if stack:
+            # Ask for this state alone: the list of stacks fails if any is damaged, and names none.
+            complaint = context.run_pulumi("stack", "export", "--stack", stack).stderr
+            damage = obstacles.diagnosis(stack, complaint)
         remedy = "set PULUMI_BACKEND_URL, or run pulumi login"
-        yield failed("backend", *(_damage(context, stack) or (result.reason, remedy)))
+        yield failed("backend", *(damage or (result.reason, remedy)))
         return
     stacks = sequence(json.loads(result.stdout), "stacks")
     names = {short_name(text(mapping(entry, "stack").get("name"))) for entry in stacks}
     # The URL of a PostgreSQL backend may contain a password.
     url = _USER_INFO.sub("//…@", _url(context))
-    if stack.name and short_name(stack.name) not in names:
-        advice = f"{wording.deployer()} creates the stack, or run pulumi stack init {stack.name}"
-        yield passed("backend", f"{url} has no stack {stack.name} yet", advice)
+    if stack and short_name(stack) not in names:
+        advice = f"{wording.deployer()} creates the stack, or run pulumi stack init {stack}"
+        yield passed("backend", f"{url} has no stack {stack} yet", advice)
     else:
         yield passed("backend", url)
 
 
-def _damage(context: DoctorContext, stack: CheckedStack) -> tuple[str, str] | None:
-    """Ask for this state alone: the list of stacks fails if any is damaged, and names none."""
-    if not stack.name:
-        return None
-    complaint = context.run_pulumi("stack", "export", "--stack", stack.name).stderr
-    return obstacles.diagnosis(stack.name, complaint)
-
-
-def _state(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
+def _state(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
     name = "state"
-    if not stack.name:
-        yield skipped(name, UNKNOWN_STACK)
-        return
-    result = context.run_pulumi("stack", "export", "--stack", stack.name)
+    result = context.run_pulumi("stack", "export", "--stack", stack)
     if result.code == NO_STACK:
         yield skipped(name, "the state backend does not have the stack yet")
         return
     if result.code != 0:
         other = result.reason, "check your access to the state backend"
-        yield failed(name, *(obstacles.diagnosis(stack.name, result.stderr) or other))
+        yield failed(name, *(obstacles.diagnosis(stack, result.stderr) or other))
         return
     stored = state.read(mapping(json.loads(result.stdout), "state"))
     found = stored.obstacles
-    own = short_name(stack.name), (stack.settings or Settings()).adopt_from
+    own = short_name(stack), settings.adopt_from
     labels = (stack_config.stack_label(it) for it in own if it)
     if found.damage:
-        yield failed(name, *obstacles.damaged(stack.name, found.damage))
+        yield failed(name, *obstacles.damaged(stack, found.damage))
     elif former := stored.former_label(*labels):
-        yield failed(name, *obstacles.renamed(stack.name, former), USAGE)
+        yield failed(name, *obstacles.renamed(stack, former), USAGE)
     elif foreign := found.foreign:
         more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
         advice = (
@@ -118,28 +115,25 @@ def _state(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
         yield passed(name, "the state has only what pic declares")
 
 
-def _passphrase(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
+def _passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
     """Encrypt a text with a copy of the stack file: this needs the same passphrase as a run."""
     name = "passphrase"
-    if not stack.name:
-        yield skipped(name, UNKNOWN_STACK)
-        return
     # `config set` writes the stack file, so it gets a copy.
     with tempfile.TemporaryDirectory() as folder:
         copy = Path(folder) / "probe.yaml"
-        file = StackFile(context.root, stack.name).path
+        file = StackFile(context.root, stack).path
         if file.exists():
             shutil.copyfile(file, copy)
         result = context.run_pulumi(
             *("config", "set", "--secret", "probe", "a text that is no secret"),
-            *("--config-file", str(copy), "--stack", stack.name),
+            *("--config-file", str(copy), "--stack", stack),
         )
         if result.code == NO_STACK and file.exists() and b"encryptionsalt:" in copy.read_bytes():
             result = _first_run(context, copy)
     if result.code == NO_STACK:
         yield skipped(name, "the state backend does not have the stack yet")
     elif result.code != 0:
-        yield failed(name, *_unusable(context, stack.name, result.reason), USAGE)
+        yield failed(name, *_unusable(context, stack, result.reason), USAGE)
     else:
         yield passed(name, "Pulumi can encrypt the secrets of the stack")
 
@@ -169,39 +163,29 @@ def _unusable(context: DoctorContext, stack: str, reason: str) -> tuple[str, str
     return reason, "check the secrets provider of the stack, and your access to it"
 
 
-def _locks(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
+def _locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
     name, url = "locks", _url(context)
-    if not stack.name:
-        yield skipped(name, UNKNOWN_STACK)
-    elif not url:
+    if not url:
         yield skipped(name, "the state backend does not answer")
     elif (store := stores.folder(url, context.root)) is None:
         yield skipped(name, "pic can read locks only in a file:// backend")
     else:
-        files = lock_files(store, stack.name)
-        judge = _judge(context, stores.absolute(url, context.root), stack.name)
-        unreadable = unreadable_locks.find(store, stack.name)
+        place = locks.folder(stack)
+        files = [store.root / place / it for it in locks.files(store.names(place))]
+        key = stores.stack_key(stores.absolute(url, context.root), stack)
+        records = run_records.read(private_folder.path(context.environment), key)
+        judge, unreadable = Judge(records, host=context.host), unreadable_locks.find(store, stack)
+        stale_before = context.now - settings.lock_timeout
         for file in files:
-            yield _lock(file, context, judge, stack, is_unreadable=file.name in unreadable)
+            yield _lock(file, judge, stack, stale_before, is_unreadable=file.name in unreadable)
         if not files:
             yield passed(name, "no run holds a lock")
 
 
-def lock_files(store: FolderStore, stack: str) -> list[Path]:
-    """Return the lock files of a stack, by name."""
-    place = locks.folder(stack)
-    return [store.root / place / name for name in locks.files(store.names(place))]
-
-
-def _judge(context: DoctorContext, url: str, stack: str) -> Judge:
-    folder = private_folder.path(context.environment)
-    return Judge(run_records.read(folder, stores.stack_key(url, stack)), host=context.host)
-
-
 def _lock(
-    file: Path, context: DoctorContext, judge: Judge, stack: CheckedStack, *, is_unreadable: bool
+    file: Path, judge: Judge, stack: str, stale_before: datetime, *, is_unreadable: bool
 ) -> Finding:
-    name, remedy = "locks", f"pulumi cancel --yes --stack {stack.name}"
+    name, remedy = "locks", f"pulumi cancel --yes --stack {stack}"
     try:
         lock = locks.read(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
@@ -218,19 +202,18 @@ def _lock(
             message = f"{lock} has the lock, but that process has ended"
             return failed(name, message, f"{wording.deployer()} removes the lock, or run {remedy}")
         case LockOwner.UNKNOWN:
-            return _lock_of_unknown_run(lock, context, stack.settings or Settings(), remedy)
+            # This machine has no record of the run, so only the age of the lock tells.
+            message = (
+                f"{lock} has the lock. pic cannot see from this machine whether that process runs"
+            )
+            advice = f"check on {lock.host} whether that run is active"
+            return (
+                failed(name, message, _way_out(lock.host, remedy))
+                if lock.since < stale_before
+                else warned(name, message, advice)
+            )
         case owner:
             assert_never(owner)
-
-
-def _lock_of_unknown_run(
-    lock: Lock, context: DoctorContext, settings: Settings, remedy: str
-) -> Finding:
-    """Judge a lock by its age, since this machine has no record of its run."""
-    message = f"{lock} has the lock. pic cannot see from this machine whether that process runs"
-    if context.now - lock.since > settings.lock_timeout:
-        return failed("locks", message, _way_out(lock.host, remedy))
-    return warned("locks", message, f"check on {lock.host} whether that run is active")
 
 
 def _way_out(host: str, remedy: str) -> str:

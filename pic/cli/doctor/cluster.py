@@ -65,7 +65,9 @@ def examine(
         yield failed("cluster", str(error))
         yield from (skipped(name, "the cluster does not answer") for name in CHECKS)
         return
-    findings = run_check("cluster id", lambda: _cluster_id(transport, stack, access.pinned.place))
+    findings = run_check(
+        "cluster id", lambda: _cluster_id(transport, settings, access.pinned.place)
+    )
     yield from findings
     if any(finding.ends_checks for finding in findings):
         # On a wrong cluster, each remedy would be wrong as well.
@@ -126,8 +128,7 @@ def _version(transport: Transport) -> Finding:
     return passed("cluster", f"Kubernetes {version}")
 
 
-def _cluster_id(transport: Transport, stack: CheckedStack, place: str) -> Iterator[Finding]:
-    settings = stack.settings or Settings()
+def _cluster_id(transport: Transport, settings: Settings, place: str) -> Iterator[Finding]:
     name, live_id = "cluster id", listing.read_cluster_id(transport, settings)
     if not settings.cluster_id:
         message = f"{wording.setting('clusterId')} is not set, and this is cluster {live_id}"
@@ -174,7 +175,7 @@ def _generation(transport: Transport, settings: Settings) -> str:
 
 
 def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
-    name, permissions = "permissions", list(permissions_for_up(settings))
+    name = "permissions"
     # A kind that the cluster does not have needs no permission.
     of_proxies, discovery = set(optional_permissions(settings)), Discovery(transport)
     absent = {
@@ -184,7 +185,9 @@ def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
         if not discovery.has(replace(kind, group=group))
     }
     permissions = [
-        it for it in permissions if not it.optional or (it.group, it.resource) not in absent
+        it
+        for it in permissions_for_up(settings)
+        if not it.optional or (it.group, it.resource) not in absent
     ]
     denied = [
         permission

@@ -14,7 +14,7 @@ from pic.core import wording
 from pic.core.resolver import Resolver
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
-from pic.model.operators import Organization, Tunnel, or_the_api
+from pic.model.operators import or_the_api
 from pic.model.plan import Plan, Snapshot
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.findings import Finding, failed, not_needed, passed, run_check, skipped, warned
@@ -55,18 +55,19 @@ def _examine(
     transport: Transport, config: StackConfig, resolve: Resolver | None
 ) -> Iterator[Finding]:
     # The targets have checks of their own, so only the cluster is read.
-    read = Reading(assembled(listing.read_snapshot(transport, config.settings)), transport)
+    settings = config.settings
+    read = Reading(assembled(listing.read_snapshot(transport, settings)), transport)
     context = gather(config, read, FullDecisionLog)
     snapshot, plan = context.snapshot, context.plan
     yield _ingresses(plan)
     if resolve:
-        yield from public_dns.examine(plan, config.settings, resolve)
-    if config.settings.capabilities.hosts and config.settings.reads(HTTP_ROUTE):
-        yield from _gateways(snapshot, plan, config.settings)
-    if not config.settings.capabilities.objects:
-        yield from (not_needed(name) for name in (TUNNELS, DOMAINS))
+        yield from public_dns.examine(plan, settings, resolve)
+    if settings.capabilities.hosts and settings.reads(HTTP_ROUTE):
+        yield from _gateways(snapshot, plan, settings)
+    if not settings.capabilities.objects:
+        yield from map(not_needed, (TUNNELS, DOMAINS))
         return
-    yield from _tunnels(snapshot, plan, config.settings)
+    yield from _tunnels(snapshot, plan, settings)
     yield from _domains(snapshot, plan)
 
 
@@ -105,7 +106,7 @@ def _gateways(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Fi
 
 
 def _tunnels(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Finding]:
-    tunnels: Sequence[Tunnel] = snapshot.tunnels or ()
+    tunnels = snapshot.tunnels
     problems = list(_problems(TUNNELS, plan, _TUNNEL_REASONS))
     if not tunnels:
         remedy = no_tunnel() + or_the_api(settings.pangolin_org)
@@ -118,7 +119,7 @@ def _tunnels(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Fin
 
 
 def _domains(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
-    organizations: Sequence[Organization] = snapshot.organizations or ()
+    organizations = snapshot.organizations
     if not organizations:
         yield skipped(DOMAINS, "the namespaces that pic reads have no PangolinOrganization")
         return

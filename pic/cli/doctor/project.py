@@ -3,7 +3,7 @@
 import os
 import platform
 import subprocess
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from pathlib import Path
 
 from pic.cli import foreign
@@ -15,7 +15,6 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.core.yaml_text import YamlError
 from pic.engine.drive import loopback, selection
-from pic.model.notices import Notice
 from pic.report.findings import USAGE, Finding, failed, passed, run_check, warned
 from pic.run import stack_config
 from pic.settings import project_file
@@ -47,8 +46,19 @@ class CheckedStack:
 def examine(context: DoctorContext) -> Iterator[Finding]:
     """Yield the findings on the project and its environment."""
     yield from run_check(NAME, lambda: _project(context))
-    yield from run_check("experiments", lambda: _experiments(context))
-    yield from run_check("checkpoints", lambda: _checkpoints(context))
+    variable = "PULUMI_EXPERIMENTAL"
+    if context.flag(variable):
+        yield failed("experiments", f"{variable} is set", f"unset {variable}", USAGE)
+    else:
+        yield passed("experiments", f"{variable} is not set")
+    variable = "PULUMI_SKIP_CHECKPOINTS"
+    if context.flag(variable):
+        yield passed(
+            "checkpoints", f"{variable} is set, so Pulumi writes the state once for each run"
+        )
+    else:
+        advice = f"set {variable}=true to make a plain pulumi up faster with many hosts"
+        yield passed("checkpoints", f"{variable} is not set", advice)
     if objection := selection.objection(context.environment):
         yield failed("options", *objection, USAGE)
     if variable := loopback.proxy(context.environment):
@@ -87,23 +97,6 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         yield from examine_plain_pulumi(context, project)
 
 
-def _experiments(context: DoctorContext) -> Iterator[Finding]:
-    name, variable = "experiments", "PULUMI_EXPERIMENTAL"
-    if context.flag(variable):
-        yield failed(name, f"{variable} is set", f"unset {variable}", USAGE)
-    else:
-        yield passed(name, f"{variable} is not set")
-
-
-def _checkpoints(context: DoctorContext) -> Iterator[Finding]:
-    name, variable = "checkpoints", "PULUMI_SKIP_CHECKPOINTS"
-    if context.flag(variable):
-        yield passed(name, f"{variable} is set, so Pulumi writes the state once for each run")
-    else:
-        advice = f"set {variable}=true to make a plain pulumi up faster with many hosts"
-        yield passed(name, f"{variable} is not set", advice)
-
-
 def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
     """Return the stack as far as it can be read, and the findings on it."""
     stack = CheckedStack()
@@ -121,15 +114,12 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
         stack = CheckedStack(name, settings)
         noun = "setting" if len(stored) == 1 else "settings"
         found = warned if remarks else passed
-        yield found("stack", f"{file.display_path} has {len(stored)} {noun}", _advice(remarks))
+        advice = "; ".join(notice.message for notice in remarks)
+        yield found("stack", f"{file.display_path} has {len(stored)} {noun}", advice)
         yield from tenants.examine(settings)
 
     findings = run_check("stack", check)
     return stack, findings
-
-
-def _advice(remarks: Sequence[Notice]) -> str:
-    return "; ".join(notice.message for notice in remarks)
 
 
 def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Finding]:

@@ -6,7 +6,6 @@ depend on it. So this check never fails.
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
 from pic.cluster.proxies import parse_ip
@@ -23,8 +22,6 @@ SETTING = "pic:ingressStatus"
 # RFC 2606 reserves these for documentation, so nobody can point them at a Pangolin.
 _EXAMPLES = ("example", "example.com", "example.net", "example.org")
 _INTERNAL = ("localhost", "svc", "cluster.local")
-
-Answers = Mapping[str, frozenset[str]]
 
 
 def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Finding]:
@@ -49,7 +46,8 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
     else:
         shown = pangolin if address else _with_addresses(pangolin, expected)
         rest = f". pic looked up {len(asked)} of {len(hosts)} hosts" if hosts[MOST_HOSTS:] else ""
-        yield from _compared(_sorted_out(asked, answers, expected, plan), shown, rest)
+        found = {host: answers.get(host) for host in asked}
+        yield from _compared(found, expected, plan, f"Pangolin at {shown}{rest}")
 
 
 def _sample(hosts: Sequence[str]) -> list[str]:
@@ -62,56 +60,37 @@ def _sample(hosts: Sequence[str]) -> list[str]:
     return sorted(sorted(turns, key=turns.__getitem__)[:MOST_HOSTS])
 
 
-@dataclass
-class _Hosts:
-    """The hosts that were looked up, by the result.
-
-    Attributes:
-        wrong: Those without an address or with another one, each with its answer.
-        local: Those for which pic's own record in Pi-hole has answered.
-    """
-
-    right: list[str] = field(default_factory=list)
-    wrong: list[str] = field(default_factory=list)
-    local: list[str] = field(default_factory=list)
-    unanswered: list[str] = field(default_factory=list)
-
-
-def _sorted_out(
-    asked: Sequence[str], answers: Answers, expected: frozenset[str], plan: Plan
-) -> _Hosts:
-    hosts, records = _Hosts(), {(it.host, it.ip) for it in plan.records}
-    for host in asked:
-        found = answers.get(host)
+def _compared(
+    answers: Mapping[str, frozenset[str] | None], expected: frozenset[str], plan: Plan, where: str
+) -> Iterator[Finding]:
+    records = {(it.host, it.ip) for it in plan.records}
+    right, wrong, local, unanswered = 0, [], [], []
+    for host, found in answers.items():
         if found is None:
-            hosts.unanswered.append(host)
+            unanswered.append(host)
         elif _agree(found, expected):
-            hosts.right.append(host)
+            right += 1
         elif any((host, ip) in records for ip in found):
-            hosts.local.append(host)
+            local.append(host)
         else:
-            hosts.wrong.append(_with_addresses(host, found))
-    return hosts
-
-
-def _compared(hosts: _Hosts, pangolin: str, rest: str) -> Iterator[Finding]:
-    if hosts.wrong:
-        verb = "does" if len(hosts.wrong) == 1 else "do"
+            wrong.append(_with_addresses(host, found))
+    if wrong:
+        verb = "does" if len(wrong) == 1 else "do"
         yield warned(
             NAME,
-            f"{groups.listed(hosts.wrong)} {verb} not resolve to Pangolin at {pangolin}{rest}",
+            f"{groups.listed(wrong)} {verb} not resolve to {where}",
             "point a wildcard record, or a record for each host, at Pangolin. If visitors reach"
             f" Pangolin at another address, set {SETTING} to it. If your network has its own"
             " answers for these names, check them from outside",
         )
-    elif hosts.right:
-        count = "1 host resolves" if len(hosts.right) == 1 else f"{len(hosts.right)} hosts resolve"
-        yield passed(NAME, f"{count} to Pangolin at {pangolin}{rest}")
-    if hosts.local:
-        names = groups.listed(hosts.local)
-        yield skipped(NAME, f"pic's record in Pi-hole hides the public record of {names}")
-    if hosts.unanswered:
-        yield skipped(NAME, f"the resolver did not answer for {groups.listed(hosts.unanswered)}")
+    elif right:
+        count = "1 host resolves" if right == 1 else f"{right} hosts resolve"
+        yield passed(NAME, f"{count} to {where}")
+    reasons = {
+        "pic's record in Pi-hole hides the public record of": local,
+        "the resolver did not answer for": unanswered,
+    }
+    yield from (skipped(NAME, f"{why} {groups.listed(it)}") for why, it in reasons.items() if it)
 
 
 def _agree(found: frozenset[str], expected: frozenset[str]) -> bool:

@@ -17,8 +17,6 @@ PLUGIN_MINIMUM, PLUGIN_END = (4, 25, 0), (5, 0, 0)
 SDK = PLUGIN_SDK
 REQUIREMENTS = "requirements.txt"
 
-# Does not match a pin with a marker: it applies to other systems only.
-
 
 def examine(context: DoctorContext) -> Iterator[Finding]:
     """Yield the findings on the toolchain."""

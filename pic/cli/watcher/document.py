@@ -101,13 +101,15 @@ def load(content: bytes) -> Status:
     if document.get("version") != VERSION:
         raise MalformedError(f"it has the format {document.get('version')!r}")
     status = restore(Status, document.get("status"))
-    if mapping(document.get("status"), "status").get("is_quick"):
-        report = StatusReport(tuple(map(_dated, status.shown.report.rows)))
-        status = replace(status, shown=replace(status.shown, report=report))
-    offers = status.shown.offers
-    if "offers" not in mapping(mapping(document["status"], "status")["shown"], "shown"):
-        offers = _earlier_offers(status)
-    return replace(status, shown=replace(status.shown, unread=read_failures, offers=offers))
+    stored, shown = (
+        mapping(document["status"], "status"),
+        replace(status.shown, unread=read_failures),
+    )
+    if stored.get("is_quick"):
+        shown = replace(shown, report=StatusReport(tuple(map(_dated, shown.report.rows))))
+    if "offers" not in mapping(stored["shown"], "shown"):
+        shown = replace(shown, offers=_earlier_offers(status))
+    return replace(status, shown=shown)
 
 
 def _earlier_offers(status: Status) -> list[Offer]:
