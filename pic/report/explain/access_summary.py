@@ -109,16 +109,15 @@ class AccessMethods:
         ]
         named = {name for _, names in virtual_host.logins for name in names}
         for check in virtual_host.filters:
-            name = check.filter.name
-            if check.filter.kind is FilterKind.LOGIN and name not in named:
+            name, kind = check.filter.name, check.filter.kind
+            if kind is FilterKind.LOGIN and name not in named:
                 found.append(f"may ask for its own login ({name})")
-            elif check.filter.kind is FilterKind.EXTERNAL_CHECK:
+            elif kind is FilterKind.EXTERNAL_CHECK:
                 found.append(f"lets another service decide who gets in ({name})")
-            elif check.filter.kind is FilterKind.UNREAD_PROXY:
+            elif kind is FilterKind.UNREAD_PROXY:
                 found.append("may have policies that pic cannot read")
             elif (
-                check.filter.kind is FilterKind.UNKNOWN
-                and name not in virtual_host.missing_middlewares.values()
+                kind is FilterKind.UNKNOWN and name not in virtual_host.missing_middlewares.values()
             ):
                 found.append(f"has the filter {name}, whose effect pic does not know")
         return [f"The {virtual_host.proxy.noun} {it}" for it in dict.fromkeys(found)]

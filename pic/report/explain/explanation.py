@@ -24,7 +24,6 @@ from pic.planning.explain.explanation import (
     Explanation,
     Fact,
     PathFact,
-    PlannedAction,
     RecordFact,
 )
 from pic.planning.explain.past import REASONS
@@ -53,12 +52,16 @@ def remedy(explained: Explanation | SourceAccount) -> str:
 def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
     """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.left_out`."""
     headline = f"{source.about.title} is {accounts.state_of(source, absent)}"
-    return visible_lines([headline, *_lines(_of_source(source, absent))])
+    return _rendered(headline, _of_source(source, absent))
 
 
 def render(explained: Explanation, steps: Sequence[LinkResult] = ()) -> str:
     """Return the explanation of a host as text, with the steps of a request to it."""
-    return visible_lines([_headline(explained, steps), *_lines(entries(explained, steps))])
+    return _rendered(_headline(explained, steps), entries(explained, steps))
+
+
+def _rendered(headline: str, parts: Iterable[Entry]) -> str:
+    return visible_lines([headline, *(f"  {name:<{_WIDTH}} {text}" for name, text in parts)])
 
 
 def visible_lines(lines: Sequence[str]) -> str:
@@ -115,11 +118,6 @@ def _only_lacks_filters(explained: Explanation) -> bool:
         *virtual_host.of_kind(FilterKind.UNLISTED),
     )
     return all(it.filter.name in virtual_host.missing_middlewares.values() for it in unknown)
-
-
-def _lines(parts: Iterable[Entry]) -> Iterator[str]:
-    for name, text in parts:
-        yield f"  {name:<{_WIDTH}} {text}"
 
 
 def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Entry]:
@@ -184,16 +182,12 @@ def _without_object(explained: Explanation) -> str:
         return "may or may not have a DNS record, because pic has not read Pi-hole"
     if not explained.resource and any(it.change != CREATED for it in explained.records):
         return "has a local DNS record"
-    if not explained.resource and any(it.error for it in explained.records):
+    if not explained.resource and (explained.failure or any(it.error for it in explained.records)):
         return "has no DNS record"
-    if not explained.failure:
-        was_deployed = explained.entry and not explained.entry.gone
-        return "is not exposed" if was_deployed else "is not exposed yet"
-    return (
-        "is not exposed, because its deployment failed"
-        if explained.resource
-        else "has no DNS record"
-    )
+    if explained.failure:
+        return "is not exposed, because its deployment failed"
+    was_deployed = explained.entry and not explained.entry.gone
+    return "is not exposed" if was_deployed else "is not exposed yet"
 
 
 def _live_access(explained: Explanation) -> str:
@@ -238,7 +232,10 @@ def _next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str
     run = "the next deployment"
     if any(isinstance(it, HostProblem) and it.remedy == Deploy("--full") for it in steps):
         run = "a full deployment"
-    text, after = _change(explained.change, run), access_after(explained, resource)
+    # What it does to the host, in the words of its Ingress.
+    names = dict.fromkeys(map(ingress_words.name_of, explained.change.fields))
+    text = f"{run} changes {', '.join(names)}" if names else explained.change.text
+    after = access_after(explained, resource)
     return text if after == now else f"{text}, and sets the access to {after}"
 
 
@@ -296,12 +293,6 @@ def _route(target: Backend, explained: Explanation) -> str:
 
 def _url(target: Backend) -> str:
     return f"{tables.scheme(target)}{target.ip}:{target.port}"
-
-
-def _change(change: PlannedAction, run: str) -> str:
-    """Return what a deployment does to a host, in the words of its Ingress."""
-    names = dict.fromkeys(map(ingress_words.name_of, change.fields))
-    return f"{run} changes {', '.join(names)}" if names else change.text
 
 
 def _record(record: RecordFact) -> str:

@@ -200,6 +200,12 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
     # The state says that a change is held.
     notices = groups.besides(explained.held, explained.notices)
     reasons = dict.fromkeys(notice.reason.value for notice in notices)
+    # The row shows who gets in already.
+    story = (
+        (name, _clipped(text, LONGEST_ENTRY))
+        for name, text in explanation.entries(explained, steps)
+        if name != explanation.WHO
+    )
     return HostRow(
         _clipped(explained.host),
         _state(explained, readiness),
@@ -213,7 +219,7 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         _since(explained),
         tuple(reasons),
         any(notice.level is Level.WARNING for notice in explained.notices),
-        tuple(_story(explained, steps)),
+        tuple(story),
         explained.change == CREATED,
         who=_clipped(access.sentence, LONGEST_SENTENCE)
         if (access := AccessMethods.of(explained))
@@ -284,7 +290,8 @@ def _state(explained: Explanation, readiness: str) -> HostState:
     if explained.failure:
         return HostState.FAILED
     if explained.ending is None:
-        return HostState.LEAVING if _leaves(explained) else HostState.GONE
+        leaves = Action.REMOVE in (explained.change.action, _record_change(explained))
+        return HostState.LEAVING if leaves else HostState.GONE
     if explained.is_kept:
         return HostState.KEPT
     is_exposed = explained.ending is Ending.EXPOSED
@@ -299,10 +306,6 @@ def _exposed(explained: Explanation, readiness: str) -> HostState:
     resolves = any(it.change not in (CREATED, UNREAD) for it in explained.records)
     is_live = explained.live or (resolves and not explained.resource)
     return HostState.LIVE if is_live else HostState.PLANNED
-
-
-def _leaves(explained: Explanation) -> bool:
-    return Action.REMOVE in (explained.change.action, _record_change(explained))
 
 
 def _record_change(explained: Explanation) -> str:
@@ -362,13 +365,6 @@ def _source(claimant: Claimant, namespace: str) -> str:
 def _since(explained: Explanation) -> str:
     entry = explained.entry
     return (entry.gone or entry.since) if entry else ""
-
-
-def _story(explained: Explanation, steps: Sequence[LinkResult]) -> Iterable[Entry]:
-    for name, text in explanation.entries(explained, steps):
-        # The row shows that already.
-        if name != explanation.WHO:
-            yield name, _clipped(text, LONGEST_ENTRY)
 
 
 def _some(texts: Iterable[str]) -> tuple[str, ...]:

@@ -48,7 +48,7 @@ def _lines(move: Migration) -> Iterator[str]:
     if move.exposes:
         yield "  ! its hosts become public"
     for found in move.found:
-        sign = "!" if found.effect is AnnotationEffect.PROTECTS else "-"
+        sign = "!" if _protects(found) else "-"
         yield f"  {sign} {found.key}{_there(found)}"
         yield f"      {_said(move, found)}"
     for pattern in move.patterns:
@@ -73,7 +73,7 @@ def _about_pattern(pattern: str) -> str:
 
 
 def _said(move: Migration, found: ForeignAnnotation) -> str:
-    if found.effect is AnnotationEffect.PROTECTS and move.safeguard:
+    if _protects(found) and move.safeguard:
         is_unexposed = move.kind == SERVICE and not move.hosts
         return f"{move.safeguard}: {move.advice(found)}" if is_unexposed else move.safeguard
     if found.effect is AnnotationEffect.NONE and found.row.effect is not AnnotationEffect.NONE:

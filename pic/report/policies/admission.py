@@ -6,7 +6,7 @@ a controller that adds a finalizer must not fail because of an old mistake. The 
 lists what only pic itself can judge.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -65,20 +65,23 @@ def policies(settings: Settings, stack: str, action: ValidationAction) -> list[O
     for wanted, part, variables, rules in (
         (settings.capabilities.hosts, "hosts", _host_variables, _host_rules),
         (settings.capabilities.records, "records", _record_variables, _record_rules),
+        (
+            settings.capabilities.ports and settings.port_policy,
+            "ports",
+            _port_variables,
+            _port_rules,
+        ),
     ):
         if wanted:
             name = names.name_of_stack(stack, part)
-            made.append(_policy(name, variables(settings), rules(settings)))
+            plural = "services" if part == "ports" else "ingresses"
+            made.append(_policy(name, variables(settings), rules(settings), plural))
             made.append(_binding(name, settings, action))
-    if settings.capabilities.ports and settings.port_policy:
-        name = names.name_of_stack(stack, "ports")
-        made.append(_policy(name, _port_variables(settings), [_port_rule()], "services"))
-        made.append(_binding(name, settings, action))
     return made
 
 
 def _policy(
-    name: str, variables: Mapping[str, str], rules: Sequence[Validation], plural: str = "ingresses"
+    name: str, variables: Mapping[str, str], rules: Sequence[Validation], plural: str
 ) -> Object:
     return {
         "apiVersion": VERSION,
@@ -222,10 +225,6 @@ def _record_variables(settings: Settings) -> dict[str, str]:
 def _port_variables(settings: Settings) -> dict[str, str]:
     """Return the ports that `pic:portPolicy` refuses, of a list with nothing but commas."""
     keys = {protocol: f"{PREFIX}{protocol}-ports" for protocol in (TCP, UDP)}
-    spans = {
-        cel.text(namespace): "[" + ", ".join(map(_span, texts)) + "]"
-        for namespace, texts in sorted(settings.port_policy.items())
-    }
     plain = cel.whole("[-a-z0-9:, ]*")
     entry = cel.whole("[0-9]{1,5}(?:-[0-9]{1,5})?(?::[-a-z0-9]+)?")
     # A range is refused if one of its ends is outside the policy.
@@ -244,7 +243,7 @@ def _port_variables(settings: Settings) -> dict[str, str]:
         "before": f"oldObject == null ? {{}} : {_map_of('oldObject', 'annotations')}",
         "judged": f"{read}.exists(key, variables.annotations[?key] != variables.before[?key])"
         f" && !({_is(f'{PREFIX}enabled', _FALSE)})",
-        "spans": _cel_map(spans),
+        "spans": _cel_map(settings.port_policy, lambda it: f"[{', '.join(map(_span, it))}]"),
         "refused": " + ".join(refused),
     }
 
@@ -260,19 +259,10 @@ def _refused(settings: Settings) -> dict[str, str]:
     """Return the hosts that `pic:hostPolicy` refuses; no variable without the setting."""
     if settings.host_policy is None:
         return {}
-    allowed = {
-        cel.text(namespace): cel.matching(patterns)
-        for namespace, patterns in sorted(settings.host_policy.items())
-        if patterns
-    }
-    shown = {
-        cel.text(namespace): cel.text(", ".join(patterns))
-        for namespace, patterns in sorted(settings.host_policy.items())
-        if patterns
-    }
+    policy = {namespace: it for namespace, it in settings.host_policy.items() if it}
     return {
-        "allowed": _cel_map(allowed),
-        "shown": _cel_map(shown),
+        "allowed": _cel_map(policy, cel.matching),
+        "shown": _cel_map(policy, lambda patterns: cel.text(", ".join(patterns))),
         "refused": "variables.hosts.filter(host, !(request.namespace in variables.allowed)"
         " || !host.matches(variables.allowed[request.namespace]))",
     }
@@ -458,14 +448,18 @@ def _rule_hosts() -> str:
     )
 
 
-def _cel_map(entries: Mapping[str, str]) -> str:
-    return "{" + ", ".join(f"{key}: {value}" for key, value in entries.items()) + "}"
+def _cel_map(policy: Mapping[str, Sequence[str]], value: Callable[[Sequence[str]], str]) -> str:
+    """Return a CEL map from each namespace of a policy to what `value` makes of its entry."""
+    entries = (f"{cel.text(it)}: {value(policy[it])}" for it in sorted(policy))
+    return "{" + ", ".join(entries) + "}"
 
 
-def _port_rule() -> Validation:
-    return Validation(
-        "size(variables.refused) == 0",
-        f"{wording.setting('portPolicy')} does not allow a port in this namespace",
-        "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ': a port"
-        f" has no login, so {wording.setting('portPolicy')} has to list it'",
-    )
+def _port_rules(_: Settings) -> list[Validation]:
+    return [
+        Validation(
+            "size(variables.refused) == 0",
+            f"{wording.setting('portPolicy')} does not allow a port in this namespace",
+            "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ': a port"
+            f" has no login, so {wording.setting('portPolicy')} has to list it'",
+        )
+    ]
