@@ -38,7 +38,6 @@ from pic.watch.inputs.stack_conflicts import StackConflicts, contested
 from pic.watch.inputs.store import ObjectStore, UnpackedObjects, pack
 from pic.watch.monitor import findings, sites
 from pic.watch.monitor.audit import Audit
-from pic.watch.monitor.findings import Findings
 from pic.watch.schedule import EvaluationResult
 
 # The loop that renews the Lease waits for an evaluation, so these are shorter than those of a run.
@@ -114,22 +113,20 @@ class Evaluator:
     deployed: Raw | None = None
     plan_count: int = 0
     full_at: str = ""
-    found: Findings = field(default=findings.UNKNOWN, init=False)
-    audit: Audit = field(init=False)
-    _cluster: tuple[str, Schema] | None = field(default=None, init=False)
-    _of_operator: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
-    _register: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
-    _evaluation: Evaluation | None = field(default=None, init=False)
-    _reading: TargetReading = field(default=TargetReading(), init=False)
-    _version: Version | None = field(default=None, init=False)
-    _next_change: str = field(default="", init=False)
-    # Those of the last plan, the one that pic has asked for longest ago first.
-    _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
-    _stack_conflicts: StackConflicts = field(init=False)
-    _sites: frozenset[str] = field(default=frozenset(), init=False)
 
     def __post_init__(self) -> None:
         """Begin without a host that waits for another stack."""
+        self.found = findings.UNKNOWN
+        self._cluster: tuple[str, Schema] | None = None
+        self._of_operator: Mapping[str, list[Raw]] = {}
+        self._register: Mapping[str, list[Raw]] = {}
+        self._evaluation: Evaluation | None = None
+        self._reading = TargetReading()
+        self._version: Version | None = None
+        self._next_change = ""
+        # Those of the last plan, the one that pic has asked for longest ago first.
+        self._secrets: dict[tuple[str, str], Secret] = {}
+        self._sites: frozenset[str] = frozenset()
         self._stack_conflicts = StackConflicts(self.config, self.transport)
         self.audit = Audit(self._host_reader)
 

@@ -90,12 +90,14 @@ class Leader:
     clock: Callable[[], float] = boot_clock
     wall: Callable[[], datetime] = _wall_clock
     times: LeaseTimes = field(default_factory=LeaseTimes)
-    problem: str = field(default="", init=False)
-    cause: str = field(default="", init=False)
-    _renewed_at: float | None = field(default=None, init=False)
-    _record: tuple[object, Raw] | None = field(default=None, init=False)
-    _record_since: float = field(default=0.0, init=False)
-    _was_seen_written: bool = field(default=False, init=False)
+
+    def __post_init__(self) -> None:
+        self.problem = ""
+        self.cause = ""
+        self._renewed_at: float | None = None
+        self._record: tuple[object, Raw] | None = None
+        self._record_since = 0.0
+        self._was_seen_written = False
 
     @property
     def held(self) -> bool:

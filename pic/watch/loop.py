@@ -95,20 +95,18 @@ class Loop:
     connections: Connections | None = None
     unready: Unready | None = None
     state: ScheduleState = field(default_factory=ScheduleState)
-    _alarms: Alarms = field(init=False)
-    _leading: bool | None = field(default=None, init=False)
-    _lease_problem: str = field(default="", init=False)
-    _has_planned: bool = field(default=False, init=False)
-    _last_problem: str = field(default="", init=False)
-    _journal: Journal = field(init=False)
-    _news: set[_News] = field(default_factory=set, init=False)
-    _awaits_first_turn: bool = field(default=True, init=False)
-    _is_rate_limited: bool = field(default=False, init=False)
-    _is_repaired: bool = field(default=False, init=False)
-    _due_at: dict[str, float] = field(default_factory=dict, init=False)
 
     def __post_init__(self) -> None:
         """Give the alarms and the journal the log of the loop."""
+        self._leading: bool | None = None
+        self._lease_problem = ""
+        self._has_planned = False
+        self._last_problem = ""
+        self._news: set[_News] = set()
+        self._awaits_first_turn = True
+        self._is_rate_limited = False
+        self._is_repaired = False
+        self._due_at: dict[str, float] = {}
         self._alarms, self._journal = Alarms(self.log), Journal(self.log)
 
     def run(self) -> StopReason:

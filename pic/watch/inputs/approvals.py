@@ -2,7 +2,7 @@
 
 import re
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import timedelta
 
 from pic.cluster.listing import StatusError, Transport
@@ -35,10 +35,12 @@ class PendingApprovals:
     transport: Transport
     config: StackConfig
     log: Log = logs.log
-    _waiting: list[Approval] = field(default_factory=list, init=False)
-    # By uid, so that an approval counts only once even if its deletion has failed.
-    _spent: set[str] = field(default_factory=set, init=False)
-    _has_warned: bool = field(default=False, init=False)
+
+    def __post_init__(self) -> None:
+        self._waiting: list[Approval] = []
+        # By uid, so that an approval counts only once even if its deletion has failed.
+        self._spent: set[str] = set()
+        self._has_warned = False
 
     @property
     def digests(self) -> str:

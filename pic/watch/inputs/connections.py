@@ -1,7 +1,7 @@
 """Notices between two resyncs that a target stops or resumes answering, or has a new secret."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import credentials
@@ -21,11 +21,10 @@ class Connections:
 
     settings: Settings
     environment: Mapping[str, str]
-    silent: Mapping[str, TargetError] = field(default_factory=dict, init=False)
-    _stamps: list[tuple[int, ...]] = field(init=False)
 
     def __post_init__(self) -> None:
         """Begin with the secrets as they are now."""
+        self.silent: Mapping[str, TargetError] = {}
         self._stamps = self._read_stamps()
 
     def have_new_secret(self) -> bool:

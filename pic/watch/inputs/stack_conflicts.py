@@ -5,7 +5,7 @@ the watcher asks for the buckets of those hosts, but only while there are any.
 """
 
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
@@ -52,10 +52,13 @@ class StackConflicts:
 
     config: StackConfig
     transport: Transport
-    hosts: frozenset[str] = field(default=frozenset(), init=False)
-    # What the other stacks had in the bucket of each host; the one asked for longest ago is first.
-    _buckets: dict[str, dict[str, object]] = field(default_factory=dict, init=False)
-    _checks: int = field(default=0, init=False)
+
+    def __post_init__(self) -> None:
+        self.hosts: frozenset[str] = frozenset()
+        # What the other stacks had in the bucket of each host.
+        # The one asked for longest ago is first.
+        self._buckets: dict[str, dict[str, object]] = {}
+        self._checks = 0
 
     def wait_for(self, hosts: frozenset[str], config_maps: Collection[Raw]) -> None:
         """Take the hosts of a new plan, and the registers that it was made from."""

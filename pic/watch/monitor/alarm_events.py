@@ -1,7 +1,7 @@
 """Keeps a Warning Event on each source of a host for as long as the host has an alarm."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from itertools import islice
 
 from pic.cluster import events
@@ -39,9 +39,11 @@ class AlarmEvents:
     transport: Transport
     log: Log
     clock: Callable[[], float]
-    _due_at: dict[_Key, float] = field(default_factory=dict, init=False)
-    _paused_until: float = field(default=-NEVER, init=False)
-    _failing: set[_Key] = field(default_factory=set, init=False)
+
+    def __post_init__(self) -> None:
+        self._due_at: dict[_Key, float] = {}
+        self._paused_until = -NEVER
+        self._failing: set[_Key] = set()
 
     def post(self, alarms: Mapping[str, ProtectionFault]) -> float:
         """Post the Events that are due, and return when to call again. This never fails."""

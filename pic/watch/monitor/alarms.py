@@ -1,6 +1,6 @@
 """Raises and ends the alarms for hosts whose protection is not in force or cannot be verified."""
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from pic.core import logs
 from pic.core.logs import Log
@@ -22,12 +22,14 @@ class Alarms:
     """
 
     log: Log
-    raised: dict[str, ProtectionFault] = field(default_factory=dict, init=False)
-    # Findings that the next run may mend, and the messages of those that a run has had.
-    _waiting: dict[str, ProtectionFault] = field(default_factory=dict, init=False)
-    _tried: dict[str, str] = field(default_factory=dict, init=False)
-    _last_answer: Findings = field(default=UNKNOWN, init=False)
-    _is_answering: bool = field(default=False, init=False)
+
+    def __post_init__(self) -> None:
+        self.raised: dict[str, ProtectionFault] = {}
+        # Findings that the next run may mend, and the messages of those that a run has had.
+        self._waiting: dict[str, ProtectionFault] = {}
+        self._tried: dict[str, str] = {}
+        self._last_answer = UNKNOWN
+        self._is_answering = False
 
     def evaluated(self, findings: Findings, *, run_follows: bool) -> None:
         """Take in what an evaluation has found in a new reading of the target."""

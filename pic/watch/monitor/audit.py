@@ -5,7 +5,7 @@ back. It reads a few hosts at a time, so that the loop can renew the Lease and d
 """
 
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core.errors import TargetError
 from pic.model.published import DetailLevel, HostReading, Published, Question
@@ -35,19 +35,21 @@ class Audit:
 
     connect: Callable[[Published], HostReader]
     budget: int = BUDGET
-    published: Published | None = field(default=None, init=False)
-    readings: dict[ResourceId, HostReading] = field(default_factory=dict, init=False)
-    recent: dict[ResourceId, HostReading] = field(default_factory=dict, init=False)
-    doubted: frozenset[ResourceId] = field(default=frozenset(), init=False)
-    is_late: bool = field(default=False, init=False)
-    _questions: dict[ResourceId, Question] = field(default_factory=dict, init=False)
-    _faulty: Collection[str] = field(default=(), init=False)
-    _changing: Collection[str] = field(default=(), init=False)
-    _unsettled: Collection[str] = field(default=(), init=False)
-    _rotation: Rotation = field(default_factory=Rotation, init=False)
-    _reader: HostReader | None = field(default=None, init=False)
-    _requests_left: int = field(default=0, init=False)
-    _was_deployed: bool = field(default=False, init=False)
+
+    def __post_init__(self) -> None:
+        self.published: Published | None = None
+        self.readings: dict[ResourceId, HostReading] = {}
+        self.recent: dict[ResourceId, HostReading] = {}
+        self.doubted: frozenset[ResourceId] = frozenset()
+        self.is_late = False
+        self._questions: dict[ResourceId, Question] = {}
+        self._faulty: Collection[str] = ()
+        self._changing: Collection[str] = ()
+        self._unsettled: Collection[str] = ()
+        self._rotation = Rotation()
+        self._reader: HostReader | None = None
+        self._requests_left = 0
+        self._was_deployed = False
 
     @property
     def is_busy(self) -> bool:

@@ -1,7 +1,7 @@
 """Logs each notice and each held change once, whether the watcher or its run finds it first."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core import logs
 from pic.core.logs import Log
@@ -16,10 +16,12 @@ class Journal:
     """Remembers hashes of the lines that still apply. A line that returns is logged again."""
 
     log: Log
-    _of_plan: set[int] = field(default_factory=set, init=False)
-    # A run also reads the state, so it may find what no plan of the watcher has.
-    _only_of_run: set[int] = field(default_factory=set, init=False)
-    _was_unread: bool = field(default=False, init=False)
+
+    def __post_init__(self) -> None:
+        self._of_plan: set[int] = set()
+        # A run also reads the state, so it may find what no plan of the watcher has.
+        self._only_of_run: set[int] = set()
+        self._was_unread = False
 
     def read_targets(self, read_failures: Iterable[ReadFailure]) -> None:
         """Log that Pangolin has stopped answering. A run may wait for minutes before it says so."""

@@ -9,7 +9,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
 
@@ -52,11 +52,13 @@ class PageMaker:
     folder: Path
     log: Log = logs.log
     clock: Callable[[], float] = time.monotonic
-    _lock: threading.Lock = field(default_factory=threading.Lock, init=False)
-    _maker: threading.Thread | None = field(default=None, init=False)
-    _child: ChildProcess | None = field(default=None, init=False)
-    _made_at: float | None = field(default=None, init=False)
-    _exit_code: int = field(default=1, init=False)
+
+    def __post_init__(self) -> None:
+        self._lock = threading.Lock()
+        self._maker: threading.Thread | None = None
+        self._child: ChildProcess | None = None
+        self._made_at: float | None = None
+        self._exit_code = 1
 
     def answer(self) -> HttpPage:
         """Return the page, or that it is being made."""

@@ -5,7 +5,7 @@ what the watcher has read of Pangolin, and repeats none of those requests.
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core.logs import Log
 from pic.model.plan import Plan
@@ -35,13 +35,15 @@ class Publisher:
     environment: Mapping[str, str]
     log: Log
     wake: Callable[[], None]
-    handover: Handover = field(default_factory=Handover, init=False)
-    _child: ChildProcess | None = field(default=None, init=False)
-    _due_at: float = field(default=NEVER, init=False)
-    _retry: float = field(default=FIRST_RETRY, init=False)
-    _seen: int = field(default=0, init=False)
-    _error: str = field(default="", init=False)
-    _digest: str = field(default="", init=False)
+
+    def __post_init__(self) -> None:
+        self.handover = Handover()
+        self._child: ChildProcess | None = None
+        self._due_at = NEVER
+        self._retry = FIRST_RETRY
+        self._seen = 0
+        self._error = ""
+        self._digest = ""
 
     def evaluated(self, verdict: EvaluationResult, plan: Plan | None, *, is_resync: bool) -> None:
         """Take in an evaluation, and its plan if it has made one."""
