@@ -292,17 +292,14 @@ class _Reader:
         for.
         """
         self.report_unknown()
-        enabled = switch(self.values, "enabled")
-        if enabled is Switch.UNREADABLE:
-            self.report("enabled", "true or false")
         options = IngressOptions(
-            enabled=enabled,
+            enabled=self.state("enabled"),
             tunnel=self.value("tunnel-name", lists.with_commas, "the name of a tunnel"),
             domain=self.value("domain-name", names.public, "a domain"),
             subdomain=self.value("subdomain", _subdomain, "one or more DNS labels"),
             sso=self.login(),
             block_access=self.protection("block-access", "pic blocks all access"),
-            path_regex=self.flag("path-regex"),
+            path_regex=self.state("path-regex") is Switch.ON,
             scheme=self.value("backend-scheme", _scheme, "http or https"),
             access=self.access(namespace, inherited),
             health=self.health(),
@@ -384,9 +381,7 @@ class _Reader:
         """
         # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
         # protection, so the null counts as unreadable, and an unreadable value protects.
-        state = switch(self.values, name, null=Switch.UNREADABLE)
-        if state is Switch.UNREADABLE:
-            self.report(name, "true or false", effect)
+        state = self.state(name, effect, null=Switch.UNREADABLE)
         return state in (Switch.ON, Switch.UNREADABLE) or any(
             alike.name == name and _may_mean_on(alike) for alike in self.look_alikes
         )
@@ -399,9 +394,8 @@ class _Reader:
         except beside a password, a PIN or basic authentication.
         """
         has_lock = not self.values.keys().isdisjoint(SECRET_REFS.values())
-        if has_lock and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
+        if has_lock and self.state("sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
             # Pangolin accepts either the lock or the login, so a login would let more people in.
-            self.report("sso", "true or false")
             return False
         asked = self.protection("sso", "pic requires a login")
         implying = [name for name in IMPLY_SSO if name in self.values]
@@ -452,7 +446,7 @@ class _Reader:
         if name not in self.values:
             return None
         if option.type is BOOLEAN:
-            return self.flag(name)
+            return self.state(name) is Switch.ON
         return self.parsed(name, partial(access_values.typed, value_type=option.type))
 
     def health(self) -> HealthCheck | None:
@@ -503,12 +497,12 @@ class _Reader:
             self.report(name, f"at most {longest} characters long")
         return too_long
 
-    def flag(self, name: str) -> bool:
-        """Say whether a yes-or-no annotation is on. An unreadable value is reported, and is off."""
-        state = switch(self.values, name)
+    def state(self, name: str, effect: str = HOLDS, *, null: Switch = Switch.ABSENT) -> Switch:
+        """Read a yes-or-no annotation as `switch` does, and report an unreadable value."""
+        state = switch(self.values, name, null=null)
         if state is Switch.UNREADABLE:
-            self.report(name, "true or false")
-        return state is Switch.ON
+            self.report(name, "true or false", effect)
+        return state
 
     def value(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
         """Return a parsed text annotation; None if it is absent, or unusable and so reported.

@@ -26,68 +26,49 @@ class Key:
     name: str
     values: str
     meaning: str
-    unreadable: str
+    unreadable: str = HOLDS
 
 
 _ACCESS_KEYS = (
-    Key("sso-roles", "names of roles", "requires a login, and lets in these roles", HOLDS),
-    Key("sso-users", "names of users", "requires a login, and lets in these users", HOLDS),
+    Key("sso-roles", "names of roles", "requires a login, and lets in these roles"),
+    Key("sso-users", "names of users", "requires a login, and lets in these users"),
     Key(
         "whitelist-emails",
         "email addresses",
         "lets in these email addresses, with a one-time code that Pangolin sends",
-        HOLDS,
     ),
-    Key(
-        "rules", "a list in YAML", "allows a request, denies it, or sends it on to the login", HOLDS
-    ),
+    Key("rules", "a list in YAML", "allows a request, denies it, or sends it on to the login"),
     Key(
         "password-secret-ref",
         "a Secret with the key password",
         "lets in visitors who know the password",
-        HOLDS,
     ),
-    Key(
-        "pincode-secret-ref",
-        "a Secret with the key pincode",
-        "lets in visitors who know the PIN",
-        HOLDS,
-    ),
+    Key("pincode-secret-ref", "a Secret with the key pincode", "lets in visitors who know the PIN"),
     Key(
         "basic-auth-secret-ref",
         "a Secret with the keys username and password",
         "requires basic authentication with this username and password",
-        HOLDS,
     ),
     Key(
         "visibility",
         "public, private",
         "private makes the host reachable only through Pangolin's clients, for administrators,"
         " sso-roles and sso-users",
-        HOLDS,
     ),
     *(
-        Key(
-            it.annotation,
-            "true, false" if it.type is BOOLEAN else it.type.allowed,
-            it.meaning,
-            HOLDS,
-        )
+        Key(it.annotation, "true, false" if it.type is BOOLEAN else it.type.allowed, it.meaning)
         for it in OPTIONS
     ),
-    Key(
-        "health-check-path", "a path", "turns on a health check of the backends at this path", HOLDS
-    ),
-    Key("health-check-interval", "seconds", "sets the time between two health checks", HOLDS),
-    Key("health-check-port", "a port", "sends the health check to another port", HOLDS),
-    Key("health-check-mode", "http, tcp", "tcp checks only that the port is open", HOLDS),
-    Key("health-check-status", "an HTTP status", "sets the only healthy status", HOLDS),
-    Key("rewrite-path", "a path", "replaces the path before a request reaches its backend", HOLDS),
+    Key("health-check-path", "a path", "turns on a health check of the backends at this path"),
+    Key("health-check-interval", "seconds", "sets the time between two health checks"),
+    Key("health-check-port", "a port", "sends the health check to another port"),
+    Key("health-check-mode", "http, tcp", "tcp checks only that the port is open"),
+    Key("health-check-status", "an HTTP status", "sets the only healthy status"),
+    Key("rewrite-path", "a path", "replaces the path before a request reaches its backend"),
     Key(
         "rewrite-type",
         ", ".join(access_values.REWRITES),
         "sets which part of the path rewrite-path replaces",
-        HOLDS,
     ),
 )
 KEYS = (
@@ -96,30 +77,26 @@ KEYS = (
         "true, false",
         "false leaves the Ingress out, and deletes the hosts that pic has exposed for it. true opts"
         " in an Ingress of a class in pic:controllers",
-        HOLDS,
     ),
     Key(
         "tunnel-name",
         "a list of sites, or a PangolinTunnel",
         "chooses the site or the tunnel that exposes the hosts",
-        HOLDS,
     ),
     Key(
         "domain-name",
         "a domain",
         "sets the base domain; a host outside that domain is moved below it",
-        HOLDS,
     ),
-    Key("subdomain", "DNS labels", "replaces the subdomain of the only host", HOLDS),
+    Key("subdomain", "DNS labels", "replaces the subdomain of the only host"),
     Key("sso", "true, false", "true requires a login", "a login is required"),
     Key("block-access", "true, false", "true blocks all access", "all access is blocked"),
     Key(
         "path-regex",
         "true, false",
         "true treats ImplementationSpecific paths as regular expressions",
-        HOLDS,
     ),
-    Key("backend-scheme", "http, https", "sets the scheme of the backends", HOLDS),
+    Key("backend-scheme", "http, https", "sets the scheme of the backends"),
     *_ACCESS_KEYS,
     *(
         Key(

@@ -76,6 +76,7 @@ _DEFAULT_VALUES: Mapping[Topic, frozenset[str]] = {
     Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
 _ALL_ADDRESSES = "0.0.0.0/0"
+_Match = tuple[Controller, AnnotationRow]
 _PROTECTING_WORDS = re.compile(
     r"\b(authn?|authz|authenticat\w*|authoriz\w*|oauth2?|oidc|saml|ldap|jwt|m?tls-client|mtls|"
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"
@@ -115,13 +116,11 @@ class ForeignAnnotation:
 
 def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]:
     """Return the annotations of other controllers, sorted by key, even if they ask for nothing."""
-    found = []
-    for key in sorted(annotations):
-        if match := find(key):
-            controller, row = match
-            lost = effect(controller, row, annotations[key])
-            found.append(ForeignAnnotation(controller, row, lost))
-    return tuple(found)
+    return tuple(
+        ForeignAnnotation(*match, effect(*match, annotations[key]))
+        for key in sorted(annotations)
+        if (match := find(key))
+    )
 
 
 def kept(key: str, value: object) -> str | None:
@@ -255,27 +254,25 @@ def asks(topic: Topic, value: str) -> bool:
 
 
 @lru_cache(maxsize=4096)
-def find(key: str) -> tuple[Controller, AnnotationRow] | None:
+def find(key: str) -> _Match | None:
     """Return the controller that a foreign annotation belongs to, and its row in pic's table.
 
-    An exact key wins, then a row that ends in `*`, then a guess from the key's words. The result is
-    None for pic's own keys, even if misspelt, and for a key that suggests no controller.
+    An exact key wins, then the longest row that ends in `*`, then a guess from the key's words. The
+    result is None for pic's own keys, even if misspelt, and for a key that suggests no controller.
     """
-    index = _index()
-    if exact := index.exact.get(key):
-        return exact
+    exact, open_ended = _index()
+    if key in exact:
+        return exact[key]
     # Traefik ignores the case of a name.
     if key.startswith(proxies.TRAEFIK.prefixes) and key != key.lower():
-        lower = find(key.lower())
-        return lower and (lower[0], replace(lower[1], key=key))
-    if LOOK_ALIKES.labelled(key):
+        match = find(key.lower())
+    elif LOOK_ALIKES.labelled(key):
         return None
-    prefix = key[: key.find("/") + 1]
-    for key_start, match in index.open_ended.get(prefix, ()):
-        if key.startswith(key_start):
-            controller, row = match
-            return controller, replace(row, key=key)
-    return _guessed(key, index.prefixes.get(prefix))
+    elif start := max(filter(key.startswith, open_ended), key=len, default=""):
+        match = open_ended[start]
+    else:
+        return _guessed(key)
+    return match and (match[0], replace(match[1], key=key))
 
 
 def has_row(controller: Controller, key: str) -> bool:
@@ -283,13 +280,14 @@ def has_row(controller: Controller, key: str) -> bool:
     return any(fnmatchcase(key, row.key) for row in _rows_with_each_prefix(controller))
 
 
-def _guessed(key: str, controller: Controller | None) -> tuple[Controller, AnnotationRow] | None:
+def _guessed(key: str) -> _Match | None:
     """Guess the controller and the table row for a key that pic's tables lack; None if it cannot.
 
-    `controller` is the one that uses the key's prefix, if any. With it, the key counts as a login
-    if its name suggests protection, and else as unknown. Without it, the key must suggest
-    restricted access, either at a load balancer or by some other controller for Pangolin.
+    If a controller uses the key's prefix, the key counts as a login if its name suggests
+    protection, and else as unknown. Otherwise the key must suggest restricted access, either at a
+    load balancer or by some other controller for Pangolin.
     """
+    controller = next((it for it in ORIGINS if key.startswith(it.prefixes)), None)
     # Underscores become dashes, so that the patterns find the word boundaries.
     prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
@@ -309,42 +307,18 @@ def _guessed(key: str, controller: Controller | None) -> tuple[Controller, Annot
     return controller, AnnotationRow(key, topic, purpose, listed=False)
 
 
-_Match = tuple[Controller, AnnotationRow]
-
-
-@frozen
-class _Index:
-    """The table, for finding a row.
-
-    Attributes:
-        exact: The rows by key.
-        open_ended: By prefix, the rows whose key ends in `*`, the longest first.
-        prefixes: The controller of each prefix.
-    """
-
-    exact: dict[str, _Match]
-    open_ended: dict[str, list[tuple[str, _Match]]]
-    prefixes: dict[str, Controller]
-
-
 @cache
-def _index() -> _Index:
-    """Build the lookup tables for the rows of all controllers. The first row for a key wins."""
-    index = _Index({}, {}, {})
+def _index() -> tuple[dict[str, _Match], dict[str, _Match]]:
+    """Return the rows by their whole key, and those that end in `*` by what precedes it.
+
+    The first row for a key wins.
+    """
+    exact, open_ended = dict[str, _Match](), dict[str, _Match]()
     for controller in ORIGINS:
-        for prefix in controller.prefixes:
-            index.prefixes.setdefault(prefix, controller)
         for row in _rows_with_each_prefix(controller):
-            if row.key.endswith("*"):
-                key_start = row.key.removesuffix("*")
-                prefix = key_start[: key_start.find("/") + 1]
-                index.open_ended.setdefault(prefix, []).append((key_start, (controller, row)))
-            else:
-                index.exact.setdefault(row.key, (controller, row))
-    # Of the keys that end in `*`, the longest must be tried first.
-    for rows in index.open_ended.values():
-        rows.sort(key=lambda row: -len(row[0]))
-    return index
+            table = open_ended if row.key.endswith("*") else exact
+            table.setdefault(row.key.removesuffix("*"), (controller, row))
+    return exact, open_ended
 
 
 def _rows_with_each_prefix(controller: Controller) -> Iterator[AnnotationRow]:

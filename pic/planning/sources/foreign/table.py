@@ -126,15 +126,74 @@ def _protection(closest: str) -> Remedy:
     return Remedy(AnnotationEffect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
 
 
-_NO_CERTIFICATES = Remedy(
-    AnnotationEffect.PROTECTS, f"Pangolin does not check client certificates; {_SSO}"
-)
-_NO_FIREWALL = Remedy(AnnotationEffect.PROTECTS, f"Pangolin does not filter requests; {_SSO}")
-_NO_ROUTING = Remedy(AnnotationEffect.LOST, "requests are routed by host and path only")
-
+_NO_CERTIFICATES = f"Pangolin does not check client certificates; {_SSO}"
+_NO_FIREWALL = f"Pangolin does not filter requests; {_SSO}"
+_NO_ROUTING = "requests are routed by host and path only"
+# These three tables say what happens under pic instead, and what to use.
+_PROTECTIONS = {
+    Topic.LOGIN: _SSO,
+    Topic.NO_LOGIN: _SSO,
+    Topic.CERTIFICATE: _NO_CERTIFICATES,
+    Topic.TLS_OPTIONS: _NO_CERTIFICATES,
+    Topic.FIREWALL: _NO_FIREWALL,
+    Topic.FIREWALL_RULES: _NO_FIREWALL,
+    Topic.PLUGINS: f"none of them runs; if one checks visitors, {_SSO}",
+}
+_LOSSES = {
+    Topic.SNIPPET: f"it is not run; if it checks visitors, {_SSO}",
+    Topic.SCHEME: (
+        "set `pangolin.ingress.k8s.io/backend-scheme`, or appProtocol of the Service port"
+    ),
+    Topic.REGEX: 'paths are plain text; set `pangolin.ingress.k8s.io/path-regex: "true"`',
+    Topic.REWRITE: (
+        "the backend gets the path as the visitor sent it; with pangolin-api, set"
+        " `pangolin.ingress.k8s.io/rewrite-path`"
+    ),
+    Topic.HOST: "write each host as a rule of its own",
+    Topic.REDIRECT: "Pangolin does not redirect; let the application redirect",
+    Topic.PASSTHROUGH: (
+        'Pangolin terminates TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the'
+        f" connection to the backend is encrypted again; {_API}, `{_OURS}tcp-ports` on the Service"
+        " passes TLS on, at a port of its own"
+    ),
+    Topic.HEADERS: (
+        f"headers stay unchanged; let the application set them, or, {_API}, a filter of an"
+        " HTTPRoute"
+    ),
+    Topic.HOST_HEADER: "with pangolin-api, set `pangolin.ingress.k8s.io/host-header`",
+    Topic.SERVER_NAME: "with pangolin-api, set `pangolin.ingress.k8s.io/tls-server-name`",
+    Topic.HEALTH: (
+        f"{_API}, set `{_OURS}health-check-path`; docs/annotations.md has the other options of a"
+        " health check"
+    ),
+    Topic.SITE: f"set `{_OURS}tunnel-name`",
+    Topic.PORTS: f"{_API}, set `{_OURS}tcp-ports` or `{_OURS}udp-ports` on the Service",
+    Topic.SOURCE: "write it in the spec of an Ingress or an HTTPRoute",
+    Topic.DASHBOARD: f"pic does not set it; {_API}, what you set in Pangolin's dashboard stays",
+    Topic.NAME: "a resource is named by its host",
+    Topic.LIMITS: "Pangolin does not limit requests",
+    Topic.ROUTING: _NO_ROUTING,
+    Topic.CONDITIONS: _NO_ROUTING,
+    Topic.TUNING: "Pangolin's own limits and timeouts apply",
+    Topic.STICKY: (
+        "no sticky sessions; with pangolin-api, set `pangolin.ingress.k8s.io/sticky-session`"
+    ),
+    Topic.CANARY: "pic ignores a canary, and exposes the main Ingress",
+    Topic.UNKNOWN: "pic does not read it",
+}
+_NO_LOSSES = {
+    Topic.VISITORS_HOST: (
+        f"the backend gets the host of the visitor, unless `{_OURS}host-header` is set"
+    ),
+    Topic.RECORD: "pic keeps its own records",
+    Topic.TLS: "Pangolin has the certificates and terminates TLS",
+    Topic.HTTPS: "Pangolin always sends visitors to HTTPS",
+    Topic.WEBSOCKET: "WebSockets always work",
+    Topic.DETAIL: "it only configures another annotation",
+    Topic.SETUP: "there is no such proxy or load balancer to set up",
+    Topic.CLASS: "set `spec.ingressClassName` to pangolin",
+}
 REMEDIES: Mapping[Topic, Remedy] = {
-    Topic.LOGIN: Remedy(AnnotationEffect.PROTECTS, _SSO),
-    Topic.NO_LOGIN: Remedy(AnnotationEffect.PROTECTS, _SSO),
     Topic.BASIC: _protection(
         f"{_API}, `{_OURS}basic-auth-secret-ref` names a Secret with a username and a password in"
         " clear text"
@@ -160,92 +219,18 @@ REMEDIES: Mapping[Topic, Remedy] = {
         " only some addresses"
     ),
     Topic.DENIED: _protection(f"{_API}, `{_OURS}rules` can deny addresses"),
-    Topic.CERTIFICATE: _NO_CERTIFICATES,
-    Topic.TLS_OPTIONS: _NO_CERTIFICATES,
-    Topic.FIREWALL: _NO_FIREWALL,
-    Topic.FIREWALL_RULES: _NO_FIREWALL,
-    Topic.PLUGINS: Remedy(
-        AnnotationEffect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"
-    ),
     Topic.INTERNAL: _protection(
         f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
     ),
-    Topic.SNIPPET: Remedy(AnnotationEffect.LOST, f"it is not run; if it checks visitors, {_SSO}"),
-    Topic.SCHEME: Remedy(
-        AnnotationEffect.LOST,
-        "set `pangolin.ingress.k8s.io/backend-scheme`, or appProtocol of the Service port",
-    ),
-    Topic.REGEX: Remedy(
-        AnnotationEffect.LOST,
-        'paths are plain text; set `pangolin.ingress.k8s.io/path-regex: "true"`',
-    ),
-    Topic.REWRITE: Remedy(
-        AnnotationEffect.LOST,
-        "the backend gets the path as the visitor sent it; with pangolin-api, set"
-        " `pangolin.ingress.k8s.io/rewrite-path`",
-    ),
-    Topic.HOST: Remedy(AnnotationEffect.LOST, "write each host as a rule of its own"),
-    Topic.REDIRECT: Remedy(
-        AnnotationEffect.LOST, "Pangolin does not redirect; let the application redirect"
-    ),
-    Topic.PASSTHROUGH: Remedy(
-        AnnotationEffect.LOST,
-        'Pangolin terminates TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the'
-        f" connection to the backend is encrypted again; {_API}, `{_OURS}tcp-ports` on the Service"
-        " passes TLS on, at a port of its own",
-    ),
-    Topic.HEADERS: Remedy(
-        AnnotationEffect.LOST,
-        f"headers stay unchanged; let the application set them, or, {_API}, a filter of an"
-        " HTTPRoute",
-    ),
-    Topic.HOST_HEADER: Remedy(
-        AnnotationEffect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/host-header`"
-    ),
-    Topic.SERVER_NAME: Remedy(
-        AnnotationEffect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/tls-server-name`"
-    ),
-    Topic.VISITORS_HOST: Remedy(
-        AnnotationEffect.NONE,
-        f"the backend gets the host of the visitor, unless `{_OURS}host-header` is set",
-    ),
-    Topic.HEALTH: Remedy(
-        AnnotationEffect.LOST,
-        f"{_API}, set `{_OURS}health-check-path`; docs/annotations.md has the other options of a"
-        " health check",
-    ),
-    Topic.SITE: Remedy(AnnotationEffect.LOST, f"set `{_OURS}tunnel-name`"),
-    Topic.PORTS: Remedy(
-        AnnotationEffect.LOST,
-        f"{_API}, set `{_OURS}tcp-ports` or `{_OURS}udp-ports` on the Service",
-    ),
-    Topic.SOURCE: Remedy(
-        AnnotationEffect.LOST, "write it in the spec of an Ingress or an HTTPRoute"
-    ),
-    Topic.DASHBOARD: Remedy(
-        AnnotationEffect.LOST,
-        f"pic does not set it; {_API}, what you set in Pangolin's dashboard stays",
-    ),
-    Topic.NAME: Remedy(AnnotationEffect.LOST, "a resource is named by its host"),
-    Topic.RECORD: Remedy(AnnotationEffect.NONE, "pic keeps its own records"),
-    Topic.LIMITS: Remedy(AnnotationEffect.LOST, "Pangolin does not limit requests"),
-    Topic.ROUTING: _NO_ROUTING,
-    Topic.CONDITIONS: _NO_ROUTING,
-    Topic.TUNING: Remedy(AnnotationEffect.LOST, "Pangolin's own limits and timeouts apply"),
-    Topic.STICKY: Remedy(
-        AnnotationEffect.LOST,
-        "no sticky sessions; with pangolin-api, set `pangolin.ingress.k8s.io/sticky-session`",
-    ),
-    Topic.CANARY: Remedy(
-        AnnotationEffect.LOST, "pic ignores a canary, and exposes the main Ingress"
-    ),
-    Topic.UNKNOWN: Remedy(AnnotationEffect.LOST, "pic does not read it"),
-    Topic.TLS: Remedy(AnnotationEffect.NONE, "Pangolin has the certificates and terminates TLS"),
-    Topic.HTTPS: Remedy(AnnotationEffect.NONE, "Pangolin always sends visitors to HTTPS"),
-    Topic.WEBSOCKET: Remedy(AnnotationEffect.NONE, "WebSockets always work"),
-    Topic.DETAIL: Remedy(AnnotationEffect.NONE, "it only configures another annotation"),
-    Topic.SETUP: Remedy(AnnotationEffect.NONE, "there is no such proxy or load balancer to set up"),
-    Topic.CLASS: Remedy(AnnotationEffect.NONE, "set `spec.ingressClassName` to pangolin"),
+    **{
+        topic: Remedy(effect, here)
+        for effect, table in (
+            (AnnotationEffect.PROTECTS, _PROTECTIONS),
+            (AnnotationEffect.LOST, _LOSSES),
+            (AnnotationEffect.NONE, _NO_LOSSES),
+        )
+        for topic, here in table.items()
+    },
 }
 
 
