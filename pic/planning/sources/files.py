@@ -45,10 +45,8 @@ class Absences:
 
         If the files are `partial`, an object that they lack may still exist in the cluster.
         """
-        self._may_exist_unread = files is not None and files.partial
-        self.compared = files is not None and files.compared
-        self._created_namespaces = files.namespaces if files else frozenset()
-        self._known_absent = files.absent if files else frozenset()
+        self._files = files or FilesRead()
+        self.compared = self._files.compared
         self._absent: dict[str, set[Ref]] = {}
 
     def tolerates(self, kind: str, namespace: str, name: str) -> bool:
@@ -57,13 +55,13 @@ class Absences:
         It may if the manifest files are only a part of the cluster, unless the object is known not
         to exist. An assumed object is remembered for a later notice.
         """
-        if Ref(kind, namespace, name) in self._known_absent:
+        if Ref(kind, namespace, name) in self._files.absent:
             return False
         if self.compared and kind == SERVICE and name.endswith(ASSUMED_SERVICE):
             return True
-        if self._may_exist_unread:
+        if self._files.partial:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
-        return self._may_exist_unread
+        return self._files.partial
 
     def doubt(self, reason: Reason, kind: str, namespace: str, name: str) -> Problem | None:
         """Return a warning about an assumed object if the files create its namespace; else None.
@@ -72,7 +70,7 @@ class Absences:
         mistake. The host is planned all the same: a review must not hide what may become public.
         """
         is_absent = Ref(kind, namespace, name) in self._absent.get(kind, ())
-        if not (is_absent and namespace in self._created_namespaces):
+        if not (is_absent and namespace in self._files.namespaces):
             return None
         return Problem(
             reason,
@@ -97,9 +95,8 @@ def _absent_in_words(kind: str, names: Sequence[Ref]) -> str:
         return "the default class is"
     if len(names) == 1:
         return f"1 {kind} that an Ingress needs is"
-    listed = ", ".join(map(str, names[:_NAMED]))
-    rest = f" and {len(names) - _NAMED} more" if len(names) > _NAMED else ""
-    return f"{len(names)} {kind}s that Ingresses need ({listed}{rest}) are"
+    listed = _listed(list(map(str, names)), _NAMED)
+    return f"{len(names)} {kind}s that Ingresses need ({listed}) are"
 
 
 def notices(files: FilesRead | None) -> Iterator[Notice]:
@@ -193,10 +190,10 @@ def _of_unchanged(files: FilesRead) -> Iterator[Notice]:
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
-def _listed(names: Sequence[str]) -> str:
+def _listed(names: Sequence[str], most: int = _MOST_NAMED) -> str:
     """Return the first names, joined by commas, and how many more there are."""
-    more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
-    return f"{', '.join(names[:_MOST_NAMED])}{more}"
+    more = f" and {len(names) - most} more" if len(names) > most else ""
+    return f"{', '.join(names[:most])}{more}"
 
 
 def _assumed(count: int) -> Notice:

@@ -15,7 +15,6 @@ from pic.model.plan import Snapshot
 from pic.model.secrets import Secret, Stamp
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.annotations import Switch
 from pic.planning.sources.keys import PREFIX, SECRET_REFS
 from pic.settings.parse import Settings
 
@@ -58,9 +57,8 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     )
     owners = {owner.about for live in our_live_hosts for owner in live.sources}
     for source in with_locks:
-        enabled = annotations.switch(source.annotations, f"{PREFIX}enabled")
         opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
-        if opts_in or ((source.route or source.about in owners) and enabled is not Switch.OFF):
+        if opts_in or ((source.route or source.about in owners) and not selection.opts_out(source)):
             yield source
     yield from (it.source for it in snapshot.gateways if not it.parent)
 

@@ -32,9 +32,9 @@ HIGHEST_PRIORITY = 1000
 _REGEX_PRIORITIES = (104, 103, 102, 101)
 
 _QUOTED = re.compile(r"[\\.+*?()|\[\]{}^$]")
-# ASCII without the space and the backtick. Pangolin writes the path between backticks into a rule
-# of its proxy, so a backtick in it could add a rule for the host of another namespace.
-_PRINTABLE = re.compile(r"[!-_a-~]*")
+# A path may have ASCII without the space and the backtick. Pangolin writes it between backticks
+# into a rule of its proxy, so a backtick in it could add a rule for the host of another namespace.
+_FORBIDDEN = re.compile(r"[^!-_a-~]")
 _NAMES = {"`": "a backtick", " ": "a space", "\t": "a tab", "\n": "a line break"}
 # The API server refuses these sequences in Exact and Prefix paths, except `?` and `#`. Those two
 # end the path of a URL, so no request could match.
@@ -236,10 +236,8 @@ def _check_text(path: str) -> None:
     """Raise an `UnusablePathError` if a path is too long or has a forbidden character."""
     if len(path) > LONGEST:
         raise UnusablePathError(f"it is longer than {LONGEST} characters")
-    # Cut off the allowed characters at the start. What is left begins with a forbidden one.
-    rest = _PRINTABLE.sub("", path, count=1)
-    if rest:
-        raise UnusablePathError(f"it contains {_character_name(rest[0])}")
+    if forbidden := _FORBIDDEN.search(path):
+        raise UnusablePathError(f"it contains {_character_name(forbidden[0])}")
 
 
 def _character_name(character: str) -> str:
@@ -263,7 +261,9 @@ def rewritten(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -
 
     A Prefix path (`match.below`) goes to Pangolin as a regular expression. Pangolin then ignores
     the type of the rewrite, and just replaces the matched text. So pic writes a replacement that
-    has the effect of the requested type.
+    has the effect of the requested type. With the new path `/new` for the Prefix `/foo`, a request
+    for `/foo/bar` becomes `/new` if the type is exact, and `/new/bar` if it is prefix. With the
+    type regex, `rewrite.path` is the replacement as written.
 
     Args:
         backend: The backend with its path.
@@ -272,44 +272,23 @@ def rewritten(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -
     """
     if rewrite is None:
         return backend
+    replacement, kind = rewrite.path, _REGEX
+    stem, keeps_rest = replacement.rstrip("/"), rewrite.kind not in (_EXACT, _REGEX)
     if match.is_root:
-        return _rewritten_root(backend, rewrite)
-    if match.below:
-        return _rewritten_prefix(backend, rewrite)
-    # An Exact path or a user's expression has no remainder to keep, so the match is replaced.
-    kind = _EXACT if backend.match == _EXACT and rewrite.kind != _REGEX else _REGEX
-    return replace(backend, rewrite=rewrite.path, rewrite_type=kind)
-
-
-def _rewritten_root(backend: Backend, rewrite: Rewrite) -> Backend:
-    """Return the backend of a whole host with a rewrite of every request.
-
-    The proxy rewrites only for a backend with a path, so the backend gets the prefix `/`. The types
-    exact and regex are sent as a regex rewrite. Any other type puts the new path in front.
-    """
-    backend = replace(backend, path="/", match=_PREFIX)
-    if rewrite.kind in (_EXACT, _REGEX):
-        return replace(backend, rewrite=rewrite.path, rewrite_type=_REGEX)
-    stem = rewrite.path.rstrip("/")
-    return replace(backend, rewrite=f"{stem}/", rewrite_type=_PREFIX)
-
-
-def _rewritten_prefix(backend: Backend, rewrite: Rewrite) -> Backend:
-    """Return the backend of a Prefix path, such as `^/foo(/|$)`, with a rewrite.
-
-    With the new path `/new`, a request for `/foo/bar` becomes `/new` if the rewrite's type is
-    exact, and `/new/bar` if it is prefix. With the type regex, `rewrite.path` is the replacement as
-    written.
-    """
-    path, kind = backend.path or "", rewrite.kind
-    if kind == _REGEX:
-        return replace(backend, rewrite=rewrite.path, rewrite_type=_REGEX)
-    if kind == _EXACT:
+        # The proxy rewrites only for a backend with a path, so the backend gets the prefix `/`.
+        backend = replace(backend, path="/", match=_PREFIX)
+        if keeps_rest:
+            replacement, kind = f"{stem}/", _PREFIX
+    elif not match.below:
+        # An Exact path or a user's expression has no remainder to keep, so the match is replaced.
+        kind = _EXACT if backend.match == _EXACT and rewrite.kind != _REGEX else _REGEX
+    elif keeps_rest:
+        replacement = f"{stem}$1" if stem else "/"
+    elif rewrite.kind == _EXACT:
         # Match the rest of the request's path too, so that all of it is replaced.
-        path = f"{path.removesuffix(_SLASH_OR_END)}{_REST_OF_PATH}"
-        return replace(backend, path=path, rewrite=rewrite.path, rewrite_type=_REGEX)
-    stem = rewrite.path.rstrip("/")
-    return replace(backend, rewrite=f"{stem}$1" if stem else "/", rewrite_type=_REGEX)
+        start = (backend.path or "").removesuffix(_SLASH_OR_END)
+        backend = replace(backend, path=f"{start}{_REST_OF_PATH}")
+    return replace(backend, rewrite=replacement, rewrite_type=kind)
 
 
 # - The proxy compares with the decoded path of a request, so `%20` in a route matches nothing.
@@ -450,7 +429,7 @@ def _plain_path(backend: Backend) -> str:
     path = backend.path or "/"
     if backend.match == "regex":
         # pic writes a Prefix as `^/foo(/|$)` and an exact path as `^/foo$`. This undoes that.
-        end = next((it for it in (_SLASH_OR_END, "$") if path.endswith(it)), None)
+        end = next(filter(path.endswith, (_SLASH_OR_END, "$")), None)
         if end is None:
             return ""
         path = _BACKSLASH_ESCAPE.sub(r"\1", unmarked(path).removeprefix("^").removesuffix(end))

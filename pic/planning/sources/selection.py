@@ -61,6 +61,11 @@ def opts_in(ingress: Ingress) -> bool:
     return annotations.switch(ingress.annotations, _ENABLED) in (Switch.ON, Switch.UNREADABLE)
 
 
+def opts_out(source: Ingress) -> bool:
+    """Say whether a source has the annotation `enabled` with the value false."""
+    return annotations.switch(source.annotations, _ENABLED) is Switch.OFF
+
+
 def why_other_class(name: str, classes: Classes, settings: Settings) -> Stop:
     """Return why pic ignores the Ingresses of a class. An empty name stands for no class.
 
@@ -363,10 +368,7 @@ def ignored(ingress: Ingress) -> Reason | None:
     if _is_solver(ingress):
         return Reason.SOLVER_IGNORED
     # As in ingress-nginx, an unreadable value does not make a canary.
-    if (
-        ingress.annotations
-        and annotations.switch(ingress.annotations, annotations.CANARY) is Switch.ON
-    ):
+    if annotations.switch(ingress.annotations, annotations.CANARY) is Switch.ON:
         return Reason.CANARY_IGNORED
     return None
 

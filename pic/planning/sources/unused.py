@@ -282,8 +282,9 @@ def _why_unused(unused: Unused, settings: Settings) -> str:
 
 def _has_pic_annotations(source: Ingress) -> bool:
     """Say whether a source has one of pic's annotations and is not switched off."""
-    is_off = annotations.switch(source.annotations, f"{PREFIX}enabled") is Switch.OFF
-    return not is_off and any(key.startswith(PREFIX) for key in source.annotations)
+    return not selection.opts_out(source) and any(
+        key.startswith(PREFIX) for key in source.annotations
+    )
 
 
 def _wants_dns_record(source: Ingress) -> bool:

@@ -620,7 +620,7 @@ def _ignored(route: _Route) -> Stop | None:
         else:
             message = f"pic reads Gateways and ListenerSets, but not {parents}"
         return Stop(Ignored.OTHER_GATEWAY, message)
-    if annotations.switch(route.source.annotations, f"{PREFIX}enabled") is Switch.OFF:
+    if selection.opts_out(route.source):
         return selection.DISABLED
     if route.source.labels.get(selection.SOLVER_LABEL) == "true":
         return Stop(Reason.SOLVER_IGNORED, selection.WHY_IGNORED[Reason.SOLVER_IGNORED])
