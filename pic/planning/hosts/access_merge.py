@@ -8,19 +8,19 @@ that pic passes through, the oldest source decides. A lock is a password, a PIN 
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from operator import attrgetter
 from typing import Any, TypeVar
 
 from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
+from pic.model.policy import AccessPolicy, declared
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import SECRET_REFS, VISIBILITY
 
 T = TypeVar("T")
-_HEALTH = attrgetter("health")
+
 # The annotation of each part, and what happens where Ingresses disagree on it.
 _ONLY_COMMON_ENTRIES = "only the entries that all of them list apply"
 _ONLY_COMMON_METHODS = "only the authentication methods that all of them have apply"
@@ -51,15 +51,21 @@ def merged(claims: Sequence[Claim]) -> Access:
         _intersection(_requested(claims, "users")),
         _intersection(_requested(claims, "emails")),
         _rules(claims),
-        OptionValues(
-            {option: next(iter(_option_values(claims, option)), None) for option in OPTIONS}
-        ),
+        OptionValues({option: _first(_option_values(claims, option)) for option in OPTIONS}),
         headers=_first(it.headers for it in access),
         response_headers=_first(it.response_headers for it in access),
         password=_common_stamp(_requested(claims, "password")),
         pincode=_common_stamp(_requested(claims, "pincode")),
         basic_auth=_common_stamp(_requested(claims, "basic_auth")),
         private=_first(it.private for it in access),
+    )
+
+
+def policy(claims: Sequence[Claim]) -> AccessPolicy:
+    """Return the access policy that the claims on a host ask for together."""
+    options = [claim.options for claim in claims]
+    return declared(
+        merged(claims), sso=has_sso(options), blocked=any(it.block_access for it in options)
     )
 
 
@@ -265,7 +271,7 @@ def with_unused_switched_off(
         targets: The backends of the host.
         before: What pic has set so far.
     """
-    if any(map(_HEALTH, targets)):
+    if any(it.health for it in targets):
         access = replace(access, checked=True)
     if before.checked:
         targets = [it if it.health else replace(it, health=CHECK_OFF) for it in targets]

@@ -31,13 +31,21 @@ def claims_of(
     # HTTPRoutes claim last. A route that its Gateway does not accept checks whether another source
     # of its namespace has claimed the host.
     for planner in reversed(optional_planners(settings)):
-        of_hosts += planner.claims_of(request, reader, inventory, notices)
+        of_hosts += planner.claims_of(snapshot, reader)
     of_ports: list[Claim] = []
     if names.SERVICE in {it.kind for it in snapshot.ingresses + snapshot.unreadable}:
         from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
-        of_ports = ports.PortClaims(snapshot, settings, rules, inventory, reader, notices).all()
-    return reader.result(of_hosts, of_ports)
+        of_ports = ports.PortClaims(snapshot, reader).all()
+    return Claims(
+        of_hosts,
+        of_ports,
+        reader.ignored,
+        tuple(reader.refused),
+        reader.gateways,
+        frozenset(reader.closed_ports),
+        reader.named_by,
+    )
 
 
 def optional_planners(settings: Settings) -> list[ModuleType]:

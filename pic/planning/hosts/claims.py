@@ -17,17 +17,16 @@ from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Key, Rule
 from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, TunnelRef, Unreadable
+from pic.model.plan import LiveResource, Resource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
-from pic.planning.desired import RefusedClaim
+from pic.planning.desired import RefusedClaim, RequestedAccess
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources import annotations, selection
-from pic.planning.sources.annotations import IngressOptions
+from pic.planning.sources.annotations import HOLDS, NO_OPTIONS, PREFIX, IngressOptions
 from pic.planning.sources.paths import shown as shown_path
-from pic.planning.sources.selection import Selected, is_solver_path
+from pic.planning.sources.selection import Selected, is_solver_path, policy_refusal
 from pic.settings.parse import Settings
 
 
@@ -120,7 +119,7 @@ class Claim(HostOrPort):
 
     host: str
     ingress: Ingress
-    options: IngressOptions = annotations.NO_OPTIONS
+    options: IngressOptions = NO_OPTIONS
     domain: str = ""
     subdomain: str | None = None
     unverified: bool = False
@@ -218,22 +217,34 @@ class ClaimedHost(HostOrPort):
         return "stays as it is" if self.is_rerouted else "is not exposed"
 
     @property
+    def options(self) -> list[IngressOptions]:
+        """What each claim asks for."""
+        return [claim.options for claim in self.claims]
+
+    @property
+    def has_error(self) -> bool:
+        """Whether pic cannot tell what one of the claims asks for."""
+        return any(claim.error for claim in self.claims)
+
+    @property
+    def is_private(self) -> bool:
+        """Whether a claim asks for a private host."""
+        return any(it.access.private for it in self.options)
+
+    @property
     def is_plain(self) -> bool:
         """Whether no claim asks for more than paths, `sso` and a block.
 
         Most hosts are plain, so planning skips the checks of all other options for them.
         """
-        for claim in self.claims:
-            it = claim.options
-            if (
-                it.access is not NO_ACCESS
-                or it.health
-                or it.rewrite
-                or it.lock_unreadable
-                or it.foreign_protection
-            ):
-                return False
-        return True
+        return not any(
+            it.access is not NO_ACCESS
+            or it.health
+            or it.rewrite
+            or it.lock_unreadable
+            or it.foreign_protection
+            for it in self.options
+        )
 
     def refusing(
         self, losers: Iterable[Claim], message: str, advice: Mapping[str, ConflictAdvice] = {}
@@ -264,8 +275,30 @@ class ClaimedHost(HostOrPort):
         return replace(self, claims=tuple(claims))
 
 
+@frozen
+class MergedHost:
+    """What the claims on one host amount to.
+
+    Attributes:
+        resource: None if the host should not exist.
+        obstacles: Why the host is held or has no resource. The first one is the decisive one.
+        requested: The protection that the claims ask for; None if the host is not live.
+        is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
+    """
+
+    claimed: ClaimedHost
+    resource: Resource | None = None
+    obstacles: Sequence[Problem] = ()
+    requested: RequestedAccess | None = None
+    is_behind_proxy: bool = False
+
+    def stopped_by(self, problem: Problem, resource: Resource | None) -> "MergedHost":
+        """Return the host with one more obstacle, and with the resource that it gets instead."""
+        return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
+
+
 class ClaimReader:
-    """Finds the claims of sources. It serves one call of `claiming.claims_of`.
+    """Finds the claims of sources. It serves one call of `claiming.claims_of`, and its planners.
 
     Attributes:
         claimants: A source that has claimed a host so far, by its namespace and the host.
@@ -279,10 +312,10 @@ class ClaimReader:
         settings: Settings,
         notices: NoticeLog,
     ) -> None:
-        self._rules = rules
-        self._inventory = inventory
-        self._settings, self._api_host = settings, api_host.of(settings)
-        self._notices = notices
+        self.rules = rules
+        self.inventory = inventory
+        self.settings, self._api_host = settings, api_host.of(settings)
+        self.notices = notices
         self.claimants: dict[Key, Ingress] = {}
         self.ignored: dict[Key, Stop] = {}
         self.refused: list[RefusedClaim] = []
@@ -290,17 +323,10 @@ class ClaimReader:
         self.closed_ports: set[Key] = set()
         self.named_by: dict[str, list[Ingress]] = defaultdict(list)
 
-    def result(self, of_hosts: Sequence[Claim], of_ports: Sequence[Claim]) -> Claims:
-        """Return the claims, with the ignored and refused sources that this reader has noted."""
-        refused, closed_ports = tuple(self.refused), frozenset(self.closed_ports)
-        return Claims(
-            of_hosts, of_ports, self.ignored, refused, self.gateways, closed_ports, self.named_by
-        )
-
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get a host, and warn the source."""
         self.refused.append(RefusedClaim(ingress, host, problem))
-        self._notices.add(ingress, problem)
+        self.notices.add(ingress, problem)
 
     def of(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of a source that `pic:hostPolicy` allows."""
@@ -323,7 +349,7 @@ class ClaimReader:
             source.namespace, source.name, source.uid, source.created, kind=source.kind
         )
         problem = Problem(Reason.INVALID_OBJECT, source.problem)
-        return self._keeping_live_hosts(ingress, annotations.NO_OPTIONS, problem)
+        return self._keeping_live_hosts(ingress, NO_OPTIONS, problem)
 
     def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
@@ -336,8 +362,8 @@ class ClaimReader:
         `pic:hostPolicy` decides, and nobody gets the host of Pangolin's own API.
         """
         # The log keeps the claim, so that pic can explain its decision later.
-        self._notices.keep(claim.ingress.key, claim)
-        problem = selection.policy_refusal(claim.host, claim.ingress.namespace, self._settings)
+        self.notices.keep(claim.ingress.key, claim)
+        problem = policy_refusal(claim.host, claim.ingress.namespace, self.settings)
         if self._api_host and claim.host == self._api_host:
             problem = api_host.refusal(claim.host)
         if problem:
@@ -350,7 +376,7 @@ class ClaimReader:
         message = (
             f"the Pangolin operator does not support several tunnels, so the host uses only {first}"
         )
-        self._notices.add(selected.ingress, Problem(Reason.TARGET_CANNOT, message))
+        self.notices.add(selected.ingress, Problem(Reason.TARGET_CANNOT, message))
         return replace(selected, options=replace(selected.options, tunnel=first))
 
     def _unchecked_claims(self, selected: Selected) -> Iterator[Claim]:
@@ -360,7 +386,7 @@ class ClaimReader:
         as they are.
         """
         # Only the Integration API (`named_sites`) can give one host several tunnels.
-        if "," in selected.tunnel and not self._settings.capabilities.named_sites:
+        if "," in selected.tunnel and not self.settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
         by_host = self._paths_by_host(selected.ingress)
         problem = self._why_hosts_unknown(selected, len(by_host))
@@ -378,8 +404,13 @@ class ClaimReader:
         options = selected.options
         # One subdomain for several hosts would give all of them the same public host.
         if options.subdomain and host_count > 1:
-            problem = _needs_one_host(host_count)
-            self._notices.add(selected.ingress, problem)
+            key = f"{PREFIX}subdomain"
+            message = (
+                f"{key} needs an Ingress with one host, but this Ingress has {host_count}. Until"
+                f" this is corrected, {HOLDS}"
+            )
+            problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
+            self.notices.add(selected.ingress, problem)
             return problem
         # `unusable` is the problem of the first annotation that pic cannot read.
         return options.unusable if options.hosts_unknown else None
@@ -393,7 +424,7 @@ class ClaimReader:
 
     def _live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
         """Return the live objects that belong to a source, or to its Gateway."""
-        return self._inventory.owned_by(
+        return self.inventory.owned_by(
             ingress.gateway.about.key if ingress.gateway else ingress.key
         )
 
@@ -434,7 +465,7 @@ class ClaimReader:
             if is_solver_path(path):
                 written = shown_path(path)
                 message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
-                self._notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
+                self.notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
             else:
                 others.append(path)
         return others
@@ -461,7 +492,7 @@ class ClaimReader:
         if public_name != host and (problem := _domain_doubt(host, tunnel, unverified=unverified)):
             live_hosts = {live.host for live in self._live_objects(ingress)}
             if live_hosts and public_name not in live_hosts:
-                self._notices.add(ingress, problem)
+                self.notices.add(ingress, problem)
                 yield from self._keeping_live_hosts(ingress, options, problem)
                 return
         yield Claim(
@@ -485,15 +516,15 @@ class ClaimReader:
         tunnel or None. Otherwise `find` looks up the name that the source or the settings give.
         """
         ingress, is_renamed = selected.ingress, selected.options.moves
-        if self._rules.live_keep:
+        if self.rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
-                tunnel = self._rules.keep(selected.tunnel, ingress.home, ref)
+                tunnel = self.rules.keep(selected.tunnel, ingress.home, ref)
                 # If annotations rename the host, only the live host with the new name counts.
                 if tunnel and (
                     not is_renamed or self._may_move_to(live_hosts, selected, host, tunnel)
                 ):
                     return tunnel
-        return self._rules.find(selected.tunnel, ingress.home)
+        return self.rules.find(selected.tunnel, ingress.home)
 
     def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
         """Return the tunnels of the live objects that may be this host, each with their hosts.
@@ -501,17 +532,17 @@ class ClaimReader:
         Without a live object, the tunnel is the one in the register.
         """
         ingress, options = selected.ingress, selected.options
-        candidates = self._inventory.candidates(host, [ingress])
+        candidates = self.inventory.candidates(host, [ingress])
         # Annotations may rename the host, so any live object of the source may be this host.
         if options.moves:
             candidates += self._live_objects(ingress)
-        by_tunnel: dict[TunnelRef, set[str]] = {}
+        by_tunnel: dict[TunnelRef, set[str]] = defaultdict(set)
         for live in candidates:
             tunnel = live.declared_tunnel
             if tunnel and live.namespace == ingress.home:
-                by_tunnel.setdefault(tunnel, set()).add(live.host)
+                by_tunnel[tunnel].add(live.host)
         # Its owner may just have deleted the Ingress and created it again.
-        if not by_tunnel and (remembered := self._inventory.remembered_tunnel(host, ingress.home)):
+        if not by_tunnel and (remembered := self.inventory.remembered_tunnel(host, ingress.home)):
             return {remembered: {host}}
         return by_tunnel
 
@@ -538,7 +569,7 @@ class ClaimReader:
     def _split(self, host: str, options: IngressOptions, tunnel: ResolvedTunnel | Problem) -> Split:
         """Return the base domain and subdomain of a host, by the domains of the tunnel."""
         organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
-        return split_host(host, options, organization, self._settings)
+        return split_host(host, options, organization, self.settings)
 
 
 def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
@@ -552,16 +583,6 @@ def _no_rules(ingress: Ingress) -> Problem:
         return Problem(Reason.NO_RULES, "the Ingress has no rules. Add a rule with a host")
     message = "the Ingress has a default backend but no host. Add a rule with a host"
     return Problem(Reason.EMPTY_HOST, message)
-
-
-def _needs_one_host(count: int) -> Problem:
-    """Return the problem of an Ingress with several hosts and the annotation `subdomain`."""
-    key = f"{annotations.PREFIX}subdomain"
-    message = (
-        f"{key} needs an Ingress with one host, but this Ingress has {count}. Until this is"
-        f" corrected, {annotations.HOLDS}"
-    )
-    return Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
 
 
 def _domain_doubt(

@@ -11,7 +11,7 @@ from typing import Any
 from pic.core.frozen import frozen
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Resource, Spec
-from pic.model.policy import AccessLevel, declared
+from pic.model.policy import AccessLevel
 from pic.model.secrets import Stamp
 from pic.planning.hosts import access_merge, effective_access, private
 from pic.planning.hosts.claims import Claim, ClaimedHost
@@ -32,13 +32,12 @@ def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
     port, or if it is already deployed without a login.
     """
     claims, live = claimed.claims, claimed.live
-    options = [claim.options for claim in claims]
     is_decided = any(
         it.sso or it.no_sso or it.lock_unreadable or access_merge.has_other_login(it)
-        for it in options
+        for it in claimed.options
     )
     # An annotation that cannot be read may decide the login, so a live host stays as it is.
-    if is_decided or claimed.port or (live and any(it.error for it in claims)):
+    if is_decided or claimed.port or (live and claimed.has_error):
         return claimed
     entry = inventory.remembered(claimed.host, claims[0].ingress.home)
     # The host passes to new owners, so what the old owners had does not count.
@@ -119,18 +118,15 @@ def _conflicts(claimed: ClaimedHost) -> Iterator[Flaw]:
 
     That can only happen on a public host for which a claim names a password, a PIN or basic auth.
     """
-    claims = claimed.claims
-    options = [claim.options for claim in claims]
-    if not any(map(access_merge.names_lock, options)) or any(it.access.private for it in options):
+    if not any(map(access_merge.names_lock, claimed.options)) or claimed.is_private:
         return
-    shared = declared(access_merge.merged(claims), sso=access_merge.has_sso(options), blocked=False)
-    if not shared.has_login:
+    if not access_merge.policy(claimed.claims).has_login:
         message = (
             "the sources of the host, including their Gateway, have no authentication method in"
             " common. Name the same Secret, or the same other method, in each of them"
         )
         yield from (
-            (it, Problem(Reason.ANNOTATION_CONFLICT, message, urgent=True)) for it in claims
+            (it, Problem(Reason.ANNOTATION_CONFLICT, message, urgent=True)) for it in claimed.claims
         )
 
 
@@ -229,6 +225,6 @@ def _remaining_exposure(
         if entry and entry.declared.has_login:
             return False, "is still without the login that it had"  # the guard may block it
         return True, "is still open to everyone"
-    if any(claim.options.access.private for claim in claimed.claims) and not spec.access.private:
+    if claimed.is_private and not spec.access.private:
         return False, "is still on the internet, with a login"
     return False, ""

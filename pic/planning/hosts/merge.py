@@ -36,8 +36,7 @@ from pic.planning.hosts import (
     target_limits,
     unclear_protection,
 )
-from pic.planning.hosts.claims import Claim, ClaimedHost
-from pic.planning.hosts.merged_host import MergedHost
+from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
 from pic.planning.notice_log import NoticeLog
@@ -98,8 +97,8 @@ class Merger:
     settings: Settings
     stack: str
     notices: NoticeLog
-    now: str = ""
-    on_cluster: bool = True
+    now: str
+    on_cluster: bool
     exposure: "ProxyExposure | None" = None
 
     def merged(self, claimed: ClaimedHost) -> MergedHost:
@@ -150,7 +149,7 @@ class Merger:
         """
         if claimed.live is None:
             return None
-        options = [claim.options for claim in claimed.claims]
+        options = claimed.options
         obstacles = [problem.stop for _, problem in flaws]
         obstacles += [
             it.unusable.stop for it in options if it.protection_unreadable and it.unusable
@@ -162,7 +161,7 @@ class Merger:
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
         # A part that no annotation sets any more is asked to be empty. After an error pic cannot
         # tell that, because the annotation may still be there and only be unreadable.
-        if not any(claim.error for claim in claimed.claims):
+        if not claimed.has_error:
             access = access.clearing(self._previous_access(claimed, access))
         policy = declared(access, sso=sso, blocked=any(map(_ASKS_FOR_BLOCK, options)))
         return RequestedAccess(policy, tuple(obstacles))
@@ -272,9 +271,7 @@ class Merger:
     ) -> Resource:
         """Return the resource with this spec and name, owned by the sources of `claims`."""
         # Two hosts of one Ingress may become the same public host.
-        owners = tuple([claim.ingress.owner for claim in claims])
-        if len(owners) > 1:
-            owners = tuple(dict.fromkeys(owners))
+        owners = tuple(dict.fromkeys(claim.ingress.owner for claim in claims))
         first_owner = owners[0]
         kind = self.inventory.owner_kinds.get((first_owner.namespace, name))
         return Resource(
@@ -317,15 +314,15 @@ class Merger:
         http = replace(http, sso=sso, block_access=block)
         # The target also has roles, users, whitelists, rules and passwords.
         if self.schema.access:
-            access = self._held_access(claimed, spec, has_login=has_login)
+            access = self._held_access(claimed, asked, spec, has_login=has_login)
             spec = replace(spec, access=access.filled_from(spec.access))
-            if has_login and any(claim.options.access.private for claim in claimed.claims):
+            if has_login and claimed.is_private:
                 # The users of a private host come through their clients, not through a login page.
                 http = replace(http, sso=bool(spec.http.sso))
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
         # Rules that the target lacks count like unreadable ones.
         wants_login = self.rules.known(asked).rules != asked.rules or any(
-            it.options.protection_unreadable or it.options.sso for it in claimed.claims
+            it.protection_unreadable or it.sso for it in claimed.options
         )
         if is_open and self.schema.protection and wants_login:
             # pic cannot tell who is meant to pass, only that it is not everyone.
@@ -346,7 +343,7 @@ class Merger:
             return held
         sso = bool(spec.http.sso)
         # An annotation that seems to be gone may be the one that cannot be read.
-        if not any(claim.error for claim in claimed.claims):
+        if not claimed.has_error:
             sso = bool(self._sso_and_block(claimed, requested)[0])
             requested = requested.clearing(self._previous_access(claimed, requested))
             # An earlier write that is unconfirmed may have failed to clear some parts.
@@ -361,7 +358,9 @@ class Merger:
             held if widenings(before, effective_access.after(narrowed, claimed.live)) else narrowed
         )
 
-    def _held_access(self, claimed: ClaimedHost, live: Spec, *, has_login: bool) -> Access:
+    def _held_access(
+        self, claimed: ClaimedHost, asked: Access, live: Spec, *, has_login: bool
+    ) -> Access:
         """Return the part of the requested access that is safe to apply to a held host.
 
         `has_login` says whether the live host has a login. While a claim has an error, a host with
@@ -369,8 +368,8 @@ class Merger:
         or becomes private gets at most roles and users. Any other host gets all that is requested.
         Roles or users that the target does not know are left out.
         """
-        asked, options = self._access(claimed), [claim.options for claim in claimed.claims]
-        if any(claim.error for claim in claimed.claims):
+        options = claimed.options
+        if claimed.has_error:
             if has_login:
                 return NO_ACCESS
             # Any login closes a public host, whatever else is wrong.
@@ -396,7 +395,7 @@ class Merger:
         # The API server drops fields that the CRD does not have, so they would differ in every run.
         if not self.schema.protection:
             return None, None
-        options = [claim.options for claim in claimed.claims]
+        options = claimed.options
         # Both fields are always declared, also as false. Otherwise the operator writes and owns
         # them, and a later apply of true is a conflict.
         sso = (
@@ -535,8 +534,9 @@ class Merger:
                 f"{self._crd} has no sso and no blockAccess, so the host would be open to the"
                 " public. Upgrade the Pangolin operator, or remove the annotation"
             )
-            options = ((claim, claim.options) for claim in claimed.claims)
-            asking += [(claim, message) for claim, it in options if it.sso or it.block_access]
+            asking += [
+                (it, message) for it in claimed.claims if it.options.sso or it.options.block_access
+            ]
         for claim, message in asking:
             problem = Problem(Reason.PROTECTION_UNSUPPORTED, message, claimed.host)
             self.notices.add(claim.ingress, problem)
@@ -591,7 +591,11 @@ class Merger:
         """
         # A new resource is named after its host, which is stable and unique.
         live_name = claimed.live.kept_name if claimed.live else None
-        http, targets = self._http(claimed, claim, access), self._targets(claim, routing)
+        # The API server drops a field that the CRD does not have.
+        organization = claim.organization if self.schema.domain_id else None
+        domain_id = organization.domain_ids.get(claim.domain) if organization else None
+        sso, block = self._sso_and_block(claimed, access)
+        targets = self._targets(claim, routing)
         # With several sites, a health check takes out a site that cannot reach the backend.
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
             targets = tuple(replace(it, health=it.health or _SITE_FAILOVER_CHECK) for it in targets)
@@ -604,7 +608,7 @@ class Merger:
             name=live_name or claim.host,
             protocol="http",
             tunnel=tunnel,
-            http=http,
+            http=HttpConfig(claim.domain, claim.subdomain, sso, block, domain_id),
             targets=targets,
             single=self.schema.single_target,
             access=access,
@@ -628,16 +632,6 @@ class Merger:
         access = access_merge.merged(claimed.claims)
         return self.rules.canonical(access_merge.without_unshared(access))
 
-    def _http(self, claimed: ClaimedHost, oldest: Claim, access: Access) -> HttpConfig:
-        """Return the domain, subdomain, `sso` and block of a host."""
-        organization = oldest.organization
-        # The API server drops a field that the CRD does not have.
-        domain_ids = organization.domain_ids if organization and self.schema.domain_id else {}
-        sso, block = self._sso_and_block(claimed, access)
-        return HttpConfig(
-            oldest.domain, oldest.subdomain, sso, block, domain_ids.get(oldest.domain)
-        )
-
     def _targets(self, oldest: Claim, routing: Routes) -> tuple[Backend, ...]:
         """Return the backends of a host, and warn if the operator may mix up their paths."""
         if self.schema.single_target:
@@ -652,7 +646,7 @@ class Merger:
                 " that ignores paths would mix them up. If your operator routes by path, set"
                 f" {wording.setting('pathRouting')} to trusted"
             )
-            self.notices.add(oldest.ingress, Problem(Reason.PATHS_MAY_MIX, message, oldest.host))
+            routing.report(oldest.ingress, Reason.PATHS_MAY_MIX, message)
         return targets
 
     def _single_target(self, routing: Routes) -> Backend:
@@ -664,9 +658,7 @@ class Merger:
         best, *others = sorted(routing.routes, key=_root_first)
         for route in others:
             message = f"{self._crd} allows one target per host, so {route.written} is left out"
-            self.notices.add(
-                route.ingress, Problem(Reason.SINGLE_TARGET_ONLY, message, routing.host)
-            )
+            routing.report(route.ingress, Reason.SINGLE_TARGET_ONLY, message)
         return replace(best.target, path=None, match=None, priority=None)
 
 

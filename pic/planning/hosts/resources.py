@@ -11,9 +11,8 @@ from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, RefusedClaim, by_source
 from pic.planning.hosts.claiming import optional_planners
-from pic.planning.hosts.claims import ClaimedHost, Claims
+from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
-from pic.planning.hosts.merged_host import MergedHost
 from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules
@@ -75,8 +74,7 @@ def _services(request: PlanRequest) -> Services | None:
 
         # Add the Services of ingress controllers in namespaces that pic does not read.
         snapshot = services.with_services(snapshot, request.settings)
-    listed = snapshot.services
-    return None if listed is None else {(it.namespace, it.name): it for it in listed}
+    return None if snapshot.services is None else snapshot.services_by_key()
 
 
 def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[MergedHost]:

@@ -111,24 +111,21 @@ class Resolver:
         namespace = backend.namespace or namespace
         if self.services is None:
             return self._of_unread_service(backend, namespace, scheme, "no Services were read")
-        service = self.services.get((namespace, backend.service))
+        if service := self.services.get((namespace, backend.service)):
+            return self._of_service(service, backend, scheme)
         # Manifest files may be incomplete, so a Service that they lack may still exist.
-        if service is None and self.absences.tolerates(SERVICE, namespace, backend.service):
-            assumed = self._of_unread_service(
-                backend, namespace, scheme, "the Service is not in the files"
-            )
-            typo_warning = self.absences.doubt(
-                Reason.BACKEND_NOT_FOUND, SERVICE, namespace, backend.service
-            )
-            return assumed._replace(remark=typo_warning or assumed.remark)
-        if service is None:
+        if not self.absences.tolerates(SERVICE, namespace, backend.service):
             raise BackendError(
                 Reason.BACKEND_NOT_FOUND,
                 f"Service {backend.service} does not exist in namespace {namespace}",
             )
-        if service.external:
-            return self._of_external_name(service, backend, scheme)
-        return self._of_service(service, backend, scheme)
+        assumed = self._of_unread_service(
+            backend, namespace, scheme, "the Service is not in the files"
+        )
+        typo_warning = self.absences.doubt(
+            Reason.BACKEND_NOT_FOUND, SERVICE, namespace, backend.service
+        )
+        return assumed._replace(remark=typo_warning or assumed.remark)
 
     def _of_unread_service(
         self, backend: ServiceBackend, namespace: str, scheme: str | None, why: str
@@ -139,41 +136,45 @@ class Resolver:
         `BackendError`, except in a review that compares two sets of files, where it gets a
         placeholder.
         """
-        # An error would drop the host, and the review would miss that the host loses its login.
-        if backend.port and isinstance(backend.port, str) and self.absences.compared:
-            address = self._address(backend.service, namespace)
-            port = ServicePort(backend.port, UNKNOWN_PORT)
-            guess = self._resolved(address, UNKNOWN_PORT, backend.service, port, scheme)
+        name, wanted, remark = backend.service, backend.port, None
+        if isinstance(wanted, int):
+            port = ServicePort("", _checked_port(wanted, name))
+        elif wanted and self.absences.compared:
+            # An error would drop the host, and the review would miss that the host loses its login.
+            port = ServicePort(wanted, UNKNOWN_PORT)
             message = (
-                f"pic assumes that Service {backend.service} has a port {backend.port!r}. It does"
-                f" not know its number, because {why}"
+                f"pic assumes that Service {name} has a port {wanted!r}. It does not know its"
+                f" number, because {why}"
             )
-            return guess._replace(remark=Problem(Reason.NOT_IN_FILES, message))
-        # A plan from files need not include the Services. Only they know which number a name has.
-        if not isinstance(backend.port, int):
+            remark = Problem(Reason.NOT_IN_FILES, message)
+        else:
+            # A plan from files need not include the Services. Only they know the number of a name.
             raise BackendError(
                 Reason.BACKEND_INVALID,
-                f"port {backend.port or ''!r} of Service {backend.service} cannot be resolved,"
-                f" because {why}. Add the Service, or use its port number",
+                f"port {wanted or ''!r} of Service {name} cannot be resolved, because {why}. Add"
+                " the Service, or use its port number",
             )
-        number = _checked_port(backend.port, backend.service)
-        address = self._address(backend.service, namespace)
-        return self._resolved(address, number, backend.service, ServicePort("", number), scheme)
+        resolved = self._resolved(self._address(name, namespace), port.port, name, port, scheme)
+        return resolved._replace(remark=remark) if remark else resolved
 
     def _of_service(
         self, service: Service, backend: ServiceBackend, scheme: str | None
     ) -> Resolved:
         """Return the address, port and scheme for a backend that names an existing Service."""
-        port = _find_port(service, backend.port, self.protocol)
-        number = _pod_port(service, port) if service.headless else port.port
-        address = self._address(service.name, service.namespace)
-        number = _checked_port(number, service.name)
-        return self._resolved(address, number, service.name, port, scheme)
+        name, is_external = service.name, service.external
+        address = (
+            self._external_name(service) if is_external else self._address(name, service.namespace)
+        )
+        # An ExternalName Service needs no ports, so a number that it does not list is fine.
+        if is_external and isinstance(backend.port, int) and not _matching(service, backend.port):
+            port = ServicePort("", backend.port)
+        else:
+            port = _find_port(service, backend.port, self.protocol)
+        number = _pod_port(service, port) if service.headless and not is_external else port.port
+        return self._resolved(address, _checked_port(number, name), name, port, scheme)
 
-    def _of_external_name(
-        self, service: Service, backend: ServiceBackend, scheme: str | None
-    ) -> Resolved:
-        """Return the address, port and scheme of an ExternalName Service, if settings allow it."""
+    def _external_name(self, service: Service) -> str:
+        """Return the address of an ExternalName Service, if the settings allow that type."""
         if not self.settings.allow_external_name:
             raise BackendError(
                 Reason.EXTERNAL_NAME_REFUSED,
@@ -181,19 +182,12 @@ class Resolver:
                 f" Use another type, or set {wording.setting('allowExternalName')} to true",
             )
         try:
-            address = names.normalise(service.external_name)
+            return names.normalise(service.external_name)
         except names.UnusableHostError as error:
             raise BackendError(
                 Reason.BACKEND_INVALID,
                 f"the externalName of Service {service.name} is not usable: {error}",
             ) from error
-        # An ExternalName Service needs no ports, so a number that it does not list is fine.
-        if isinstance(backend.port, int) and not _matching(service, backend.port):
-            port = ServicePort("", backend.port)
-        else:
-            port = _find_port(service, backend.port, self.protocol)
-        number = _checked_port(port.port, service.name)
-        return self._resolved(address, number, service.name, port, scheme)
 
     def _address(self, service: str, namespace: str) -> str:
         """Return the DNS name of a Service inside the cluster."""
@@ -214,9 +208,7 @@ class Resolver:
         """
         if annotated_scheme:
             return Resolved(Backend(address, port_number, annotated_scheme))
-        port_scheme, remark = None, None
-        if port.app_protocol:
-            port_scheme, remark = _scheme_of(service, port, h2c=self.h2c)
+        port_scheme, remark = _scheme_of(service, port, h2c=self.h2c)
         scheme = port_scheme or self.settings.backend_scheme
         if port_scheme is None and remark is None and scheme == "http":
             remark = _https_hint(service, port)
@@ -257,9 +249,7 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
 
 def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
     """Return the ports of a Service whose number or name is `wanted`, of any protocol."""
-    return [
-        port for port in service.ports if wanted is not None and wanted in (port.port, port.name)
-    ]
+    return [port for port in service.ports if wanted in (port.port, port.name)]
 
 
 def _find_port(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
@@ -383,7 +373,6 @@ class Routes:
 
     Attributes:
         routes: The usable ones, in the order of the claims and their paths.
-        flaws: Why other paths are missing.
         broken: The paths that are missing, each with its problem.
     """
 
@@ -391,7 +380,6 @@ class Routes:
     resolver: Resolver
     notices: NoticeLog
     routes: list[Route] = field(default_factory=list)
-    flaws: set[Reason] = field(default_factory=set)
     broken: list[tuple[Ingress, Problem]] = field(default_factory=list)
     _taken: dict[tuple[str | None, str | None], Ingress] = field(default_factory=dict)
     _expressions: dict[str, int] = field(default_factory=dict)
@@ -409,7 +397,7 @@ class Routes:
             message = (
                 f"{self.host} has no paths and no default backend. Add a path or a default backend"
             )
-            self._leave_out(claim, Problem(Reason.NO_PATHS, message, self.host))
+            self.leave_out(claim.ingress, Reason.NO_PATHS, message)
 
     def add_default(self, claim: Claim) -> None:
         """Add the default backend of a claim's Ingress, if the root path is still free.
@@ -427,7 +415,16 @@ class Routes:
             self._resolve(root, paths.ROOT, "the default backend", claim)
         elif self._defaulted:
             message = f"the default backend of another Ingress already serves {self.host}"
-            self.notices.add(claim.ingress, Problem(Reason.DUPLICATE_PATH, message, self.host))
+            self.report(claim.ingress, Reason.DUPLICATE_PATH, message)
+
+    def report(self, source: Ingress, reason: Reason, message: str) -> None:
+        """Give a source a notice about this host."""
+        self.notices.add(source, Problem(reason, message, self.host))
+
+    @property
+    def flaws(self) -> set[Reason]:
+        """Why paths are missing."""
+        return {problem.reason for _, problem in self.broken}
 
     @property
     def lacks_rule(self) -> bool:
@@ -441,12 +438,11 @@ class Routes:
             match = self._match(path, claim)
         except paths.UnusablePathError as error:
             reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
-            self._leave_out(claim, Problem(reason, f"{written} is not usable: {error}", self.host))
+            self.leave_out(claim.ingress, reason, f"{written} is not usable: {error}")
             return
-        problem = _variable_problem(written, self.host)
-        if problem is None and not claim.ingress.route:
-            problem = _syntax_problem(match, written, self.host)
-        if problem:
+        # The paths of an HTTPRoute have no dialects of other controllers.
+        syntax = PathSyntax.PLAIN if claim.ingress.route else match.dialect
+        if problem := _syntax_problem(syntax, written, self.host):
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
         if key in self._taken:
@@ -488,7 +484,7 @@ class Routes:
             message = (
                 f"{written} has another backend in {first.about.title}, which is older and wins"
             )
-        self.notices.add(claim.ingress, Problem(reason, message, self.host))
+        self.report(claim.ingress, reason, message)
 
     def _has_same_backends(self, path: IngressPath, match: PangolinMatch, claim: Claim) -> bool:
         """Say whether a repeated path has the same backends as its first occurrence."""
@@ -508,21 +504,20 @@ class Routes:
         try:
             resolved = [self.resolver.resolve(it, namespace, options.scheme) for it in backends]
         except BackendError as error:
-            problem = self._located(error.problem, where)
+            message = f"{where}: {error}"
             # An HTTPRoute that lacks a rule is not exposed at all.
             if match.path and len(claim.paths) > 1 and not claim.ingress.route:
-                problem = replace(
-                    problem, message=f"{problem.message}. {_OTHER_PATH_GETS_REQUESTS}"
-                )
-            self._leave_out(claim, problem)
+                message += f". {_OTHER_PATH_GETS_REQUESTS}"
+            self.leave_out(claim.ingress, error.problem.reason, message)
             return
         rewrite = path.rewrite or options.rewrite
         if rewrite and (why := paths.unrewritable(match)):
-            self._leave_out(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
+            self.leave_out(claim.ingress, Reason.INVALID_PATH, f"{where} {why}")
             return
         for backend, remark, origin in resolved:
             if remark:
-                self.notices.add(claim.ingress, self._located(remark, where))
+                located = replace(remark, message=f"{where}: {remark.message}", host=self.host)
+                self.notices.add(claim.ingress, located)
             health_check = options.health
             # pic reads a live health check on the backend's own port as having no port. Plan it the
             # same way, so that the two compare equal.
@@ -537,33 +532,23 @@ class Routes:
                 match.priority,
                 health=health_check,
             )
-            if rewrite:
-                target = paths.rewritten(target, match, rewrite)
+            target = paths.rewritten(target, match, rewrite)
             scheme_origin = _scheme_origin_behind_proxy(claim.ingress) or origin
             self.routes.append(Route(target, match, claim.ingress, where, scheme_origin))
 
-    def _located(self, problem: Problem, where: str) -> Problem:
-        """Return a problem with the host, and with the path at the start of its message."""
-        return replace(problem, message=f"{where}: {problem.message}", host=self.host)
-
-    def _leave_out(self, claim: Claim, problem: Problem) -> None:
-        """Note and report that a path of a claim is left out."""
-        self.flaws.add(problem.reason)
-        self.broken.append((claim.ingress, problem))
-        self.notices.add(claim.ingress, problem)
+    def leave_out(self, source: Ingress, reason: Reason, message: str) -> None:
+        """Note and report that a path of a source is left out."""
+        problem = Problem(reason, message, self.host)
+        self.broken.append((source, problem))
+        self.notices.add(source, problem)
 
 
-def _variable_problem(written: str, host: str) -> Problem | None:
-    """Return a warning if a path still has a template variable, such as `${NAME}`."""
+def _syntax_problem(syntax: PathSyntax, written: str, host: str) -> Problem | None:
+    """Return a notice if a path has a template variable, or looks like a pattern; else None."""
     if variable := not_filled_in(written):
         message = f"{written} matches only this literal text: {variable}"
         return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
-    return None
-
-
-def _syntax_problem(match: PangolinMatch, written: str, host: str) -> Problem | None:
-    """Return a notice if another controller would read a path as a pattern; else None."""
-    match match.dialect:
+    match syntax:
         case PathSyntax.PLAIN:
             return None
         case PathSyntax.BELOW:
@@ -577,7 +562,7 @@ def _syntax_problem(match: PangolinMatch, written: str, host: str) -> Problem | 
             )
             return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
         case _:
-            assert_never(match.dialect)
+            assert_never(syntax)
 
 
 def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
@@ -589,9 +574,7 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
     """
     backends = [route.target for route in routes.routes]
     # Only two or more paths can conflict, and the root does not count. Most hosts have fewer.
-    has_several_paths = (
-        len(backends) > 1 and len([it for it in backends if it.path is not None]) > 1
-    )
+    has_several_paths = sum(it.path is not None for it in backends) > 1
     if has_several_paths:
         _report_ties(routes)
     if by_path:
@@ -613,7 +596,7 @@ def _report_tcp_checks(routes: Routes) -> None:
                 f" that the port is open. Set {PREFIX}health-check-port to a port that speaks"
                 " HTTP/1.1"
             )
-            routes.notices.add(route.ingress, Problem(Reason.TARGET_CANNOT, message, routes.host))
+            routes.report(route.ingress, Reason.TARGET_CANNOT, message)
 
 
 def _report_ties(routes: Routes) -> None:
@@ -628,7 +611,7 @@ def _report_ties(routes: Routes) -> None:
             f"{len(tied)} paths have the highest priority, so the proxy may match them in any"
             f" order. Shorten {route.written}"
         )
-        routes.notices.add(route.ingress, Problem(Reason.PATH_TOO_LONG, message, routes.host))
+        routes.report(route.ingress, Reason.PATH_TOO_LONG, message)
 
 
 def _report_collisions(routes: Routes) -> None:
@@ -655,9 +638,7 @@ def _report_collisions(routes: Routes) -> None:
                 f"Pangolin may confuse {route.written} with {others}, and serve only one of them."
                 " Make the paths differ nearer to their beginning"
             )
-            routes.notices.add(
-                route.ingress, Problem(Reason.PATH_KEY_COLLISION, message, routes.host)
-            )
+            routes.report(route.ingress, Reason.PATH_KEY_COLLISION, message)
 
 
 def _scheme_origin_behind_proxy(source: Ingress) -> str:

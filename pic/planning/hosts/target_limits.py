@@ -55,12 +55,12 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     skipped_login_notices = list(_skipped_login_notices(plan.resources, desired))
     notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped_login_notices)
     hosts_with_skipped_login = {it.host for it in skipped_login_notices}
-    held = []
-    for it in plan.held:
-        if it.host in hosts_with_skipped_login and it.verdict is Verdict.WEAKENED:
-            held.append(replace(it, meanwhile="stays as it is, and a rule skips its login"))
-        else:
-            held.append(it)
+    held = (
+        replace(it, meanwhile="stays as it is, and a rule skips its login")
+        if it.host in hosts_with_skipped_login and it.verdict is Verdict.WEAKENED
+        else it
+        for it in plan.held
+    )
     return replace(plan, held=tuple(held))
 
 
@@ -131,7 +131,7 @@ class TargetLimits:
         A private host needs sites that run newt, Pangolin's tunnel client. A claim with other sites
         gets a problem in place of its tunnel.
         """
-        is_private = any(claim.options.access.private for claim in claimed.claims)
+        is_private = claimed.is_private
         claims = tuple(self._supported(claim, is_private=is_private) for claim in claimed.claims)
         if is_private and self.schema.access:
             claims = tuple(

@@ -15,29 +15,25 @@ from pic.planning.hosts.proxies.middlewares import Middlewares
 from pic.planning.hosts.proxies.routes import of_traefik
 from pic.planning.hosts.proxies.software import TRAEFIK, Classes
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.annotations import Switch
 from pic.planning.sources.foreign.filters import is_applied
 from pic.planning.sources.foreign.foreign_annotations import HTTPS_REDIRECTS
 from pic.planning.sources.selection import Selected
 from pic.settings.field import Tenants
 from pic.settings.fields import ControllerEntry
+from pic.settings.parse import Settings
 
 
-def claims_of(
-    request: PlanRequest, reader: ClaimReader, _inventory: Inventory, notices: NoticeLog
-) -> list[Claim]:
+def claims_of(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:
     """Return the claims of the Ingresses that have a controller's class and `enabled: "true"`.
 
     An Ingress that never owns a host, such as a canary or an ACME solver, is recorded as ignored.
     """
-    notices.put(*_unknown_class_warnings(request))
-    ingresses = _ControllerIngresses(request, notices)
+    reader.notices.put(*_unknown_class_warnings(snapshot, reader.settings))
+    ingresses = _ControllerIngresses(snapshot, reader.settings, reader.notices)
     claims: list[Claim] = []
-    for ingress in request.snapshot.ingresses:
-        controller = selection.controller_of(ingress, request.settings)
+    for ingress in snapshot.ingresses:
+        controller = selection.controller_of(ingress, reader.settings)
         if controller is None or not selection.opts_in(ingress):
             continue
         if reason := selection.ignored(ingress):
@@ -48,16 +44,15 @@ def claims_of(
     return claims
 
 
-def _unknown_class_warnings(request: PlanRequest) -> Iterator[Notice]:
+def _unknown_class_warnings(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
     """Yield a warning for each class in `pic:controllers` that the cluster does not know."""
-    snapshot = request.snapshot
     # Without a cluster and its IngressClasses, pic cannot tell which classes exist.
     if not (snapshot.cluster_id and snapshot.classes):
         return
     known = {it.name for it in snapshot.classes}
     # `unchosen` has the Ingresses that pic reads, but does not take as sources.
     known.update(map(selection.class_of, (*snapshot.ingresses, *snapshot.unchosen)))
-    for controller in request.settings.controllers:
+    for controller in settings.controllers:
         if controller.class_name not in known:
             message = (
                 f"{wording.setting('controllers')} names the class {controller.class_name}, but the"
@@ -72,12 +67,12 @@ def _unknown_class_warnings(request: PlanRequest) -> Iterator[Notice]:
 class _ControllerIngresses:
     """Rewrites the Ingresses of a controller, so that its Service is their only backend."""
 
-    def __init__(self, request: PlanRequest, notices: NoticeLog) -> None:
-        self._settings, self._schema = request.settings, request.snapshot.schema
+    def __init__(self, snapshot: Snapshot, settings: Settings, notices: NoticeLog) -> None:
+        self._settings, self._schema = settings, snapshot.schema
         self._notices = notices
-        self._services = ControllerServices(request.snapshot, request.settings)
-        self._middlewares = Middlewares(request.snapshot.middlewares)
-        self._classes = Classes(request.snapshot)
+        self._services = ControllerServices(snapshot, settings)
+        self._middlewares = Middlewares(snapshot.middlewares)
+        self._classes = Classes(snapshot)
 
     def hosts(self, ingress: Ingress, controller: ControllerEntry) -> Iterator[Selected]:
         """Yield a copy of an Ingress for each host, which sends that host to the controller.
@@ -143,7 +138,14 @@ class _ControllerIngresses:
         that pic cannot resolve, and a redirect to HTTPS behind a plain HTTP port.
         """
         if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
-            return _needs_policy()
+            message = (
+                "pic cannot see every route of an ingress controller, so a namespace could expose"
+                " the internal host of another one by naming it. Set"
+                f" {wording.setting('hostPolicy')}. If a single team uses the cluster, you can"
+                f" instead set {wording.setting('tenants')} to one and"
+                f" {wording.setting('maxWeakened')} to 0"
+            )
+            return Problem(Reason.HOST_NOT_ALLOWED, message)
         if problem := self._services.problems.get(controller.class_name):
             return problem
         is_plain = self._services.proxies[controller.class_name].scheme == "http"
@@ -168,9 +170,9 @@ class _ControllerIngresses:
             causes += self._middlewares.redirecting(middleware_names)
         if product != TRAEFIK:
             switches = {it: annotations.switch(ingress.annotations, it) for it in HTTPS_REDIRECTS}
-            causes += [key for key, it in switches.items() if it is Switch.ON]
+            causes += [key for key, it in switches.items() if it is annotations.Switch.ON]
             # Unlike Traefik, nginx and HAProxy redirect each host that has a certificate.
-            if ingress.has_tls and Switch.OFF not in switches.values():
+            if ingress.has_tls and annotations.Switch.OFF not in switches.values():
                 causes.append("spec.tls")
         return next(iter(causes), "")
 
@@ -214,14 +216,3 @@ def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
             )
             return claimed.with_error(Problem(claim.error.reason, message), notices)
     return claimed
-
-
-def _needs_policy() -> Problem:
-    """Return the problem of a stack with many tenants, a controller and no `pic:hostPolicy`."""
-    return Problem(
-        Reason.HOST_NOT_ALLOWED,
-        "pic cannot see every route of an ingress controller, so a namespace could expose the"
-        f" internal host of another one by naming it. Set {wording.setting('hostPolicy')}. If a"
-        f" single team uses the cluster, you can instead set {wording.setting('tenants')} to one"
-        f" and {wording.setting('maxWeakened')} to 0",
-    )

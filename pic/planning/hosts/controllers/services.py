@@ -41,9 +41,8 @@ class ControllerServices:
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._settings = settings
-        services = with_services(snapshot, settings).services
-        self._services = {(it.namespace, it.name): it for it in services or ()}
-        services_if_read = None if services is None else self._services
+        self._services = with_services(snapshot, settings).services_by_key()
+        services_if_read = None if snapshot.services is None else self._services
         self._resolver = Resolver(services_if_read, settings, Absences(snapshot.files))
         self.proxies: dict[str, ProxyService] = {}
         self.problems: dict[str, Problem] = {}

@@ -22,7 +22,6 @@ from pic.model.ingress import (
     Namespace,
     ParentRef,
 )
-from pic.model.names import normalised
 from pic.model.notices import Ref
 from pic.planning.sources.look_alikes import is_one_edit
 from pic.settings.fields import GatewayEntry, StatusCheck
@@ -106,6 +105,7 @@ class Parents:
 
     Attributes:
         assumed: The Gateways that files lack, and that may exist all the same.
+        assumes_labels: Whether the unknown labels of a namespace count as matching any selector.
     """
 
     def __init__(
@@ -123,7 +123,7 @@ class Parents:
         self._absent = files.absent if files else frozenset()
         # The files may lack a route's Namespace. Its labels are then assumed to match, or else the
         # review would drop the host and miss that it loses its login.
-        self._assumes_labels = bool(files and files.compared and files.partial)
+        self.assumes_labels = bool(files and files.compared and files.partial)
         self.assumed: set[Ref] = set()
         self._parents = {
             (it.source.kind, it.source.namespace, it.source.name): it for it in gateways
@@ -250,17 +250,22 @@ class Parents:
             case From.SAME:
                 return "" if namespace == parent_namespace else "admits only its own namespace"
             case From.SELECTOR:
-                labels = self._labels.get(namespace)
-                # The files lack the Namespace, so only its name is known. Assume that the selector
-                # matches its other labels.
-                if labels is None and self._assumes_labels:
-                    by_name = tuple(
-                        it for it in allowed.selector if it.key == _NAMESPACE_NAME_LABEL
-                    )
-                    allowed = allowed._replace(selector=by_name)
-                return _unselected(allowed, namespace, labels)
+                return self._unselected(allowed, namespace)
             case _:
                 assert_never(allowed.origin)
+
+    def _unselected(self, allowed: Allowed, namespace: str) -> str:
+        """Return why a namespace fails the label selector of a listener; empty if it matches."""
+        labels = self._labels.get(namespace)
+        for term in allowed.selector:
+            # Of a namespace that pic has not read, only the name is known.
+            if labels is None and term.key != _NAMESPACE_NAME_LABEL:
+                if self.assumes_labels:
+                    continue
+                return f"selects by label, and pic cannot read the labels of namespace {namespace}"
+            if not term.holds({**(labels or {}), _NAMESPACE_NAME_LABEL: namespace}):
+                return f"does not select namespace {namespace}, by the label {term.key}"
+        return ""
 
 
 def entry_for(gateway: ParentRef, entries: Iterable[GatewayEntry]) -> GatewayEntry | None:
@@ -278,20 +283,6 @@ def _assumed(ref: ParentRef) -> Gateway:
     )
     source = Ingress(ref.namespace, ref.name, names.derived_uid(*ref.key), kind=GATEWAY)
     return Gateway(source, (listener,), None, everyone, has_status=False, trouble="", addresses=())
-
-
-def _unselected(allowed: Allowed, namespace: str, labels: Mapping[str, str] | None) -> str:
-    """Return why a namespace fails the label selector of a listener; empty if it matches.
-
-    `labels` is None if pic could not read the namespace. Then only a term on the namespace's name
-    can match.
-    """
-    for term in allowed.selector:
-        if labels is None and term.key != _NAMESPACE_NAME_LABEL:
-            return f"selects by label, and pic cannot read the labels of namespace {namespace}"
-        if not term.holds({**(labels or {}), _NAMESPACE_NAME_LABEL: namespace}):
-            return f"does not select namespace {namespace}, by the label {term.key}"
-    return ""
 
 
 def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, str]) -> Exclusion:
@@ -332,7 +323,7 @@ def _attached_listener(
         if listener.trouble:
             title = parent.source.about.title
             reasons.append(f"listener {listener.name} of {title} has {listener.trouble}")
-    hostname, trouble = normalised(listener.hostname), next(iter(reasons), "")
+    hostname, trouble = names.normalised(listener.hostname), next(iter(reasons), "")
     return AttachedListener(
         gateway, settings, listener, hostname, checks_status, trouble, parent.source
     )

@@ -34,8 +34,6 @@ from pic.planning.hosts.gateway.attachment import (
 from pic.planning.hosts.gateway.proxied import GatewayBackends
 from pic.planning.hosts.proxies import proxy_service
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import foreign_annotations
@@ -141,9 +139,7 @@ _GATEWAY_ASSUMED_MESSAGE = (
     "the Gateway is not in the files, so pic assumes that it admits its routes and has no"
     " annotations. Add the Gateway, or pass --complete if the files hold everything"
 )
-_HOST_RENAMING_ANNOTATIONS = frozenset(
-    f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain")
-)
+_HOST_RENAMING_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in ("domain-name", "subdomain"))
 ByHost = Mapping[str, Sequence[Attachment]]
 
 
@@ -160,29 +156,29 @@ class _Route(NamedTuple):
 class RouteClaims:
     """Finds the claims of all routes of a snapshot."""
 
-    def __init__(
-        self, request: PlanRequest, reader: ClaimReader, inventory: Inventory, notices: NoticeLog
-    ) -> None:
-        self._snapshot = snapshot = request.snapshot
-        self._settings, self._reader, self._inventory = request.settings, reader, inventory
-        self._notices = notices
+    def __init__(self, snapshot: Snapshot, reader: ClaimReader) -> None:
+        self._snapshot, self._reader = snapshot, reader
+        self._settings, self._inventory, self._notices = (
+            reader.settings,
+            reader.inventory,
+            reader.notices,
+        )
         self._parents = Parents(
             snapshot.gateways,
             snapshot.namespaces or (),
-            request.settings.gateways,
+            reader.settings.gateways,
             partial=bool(snapshot.files and snapshot.files.partial),
             files=snapshot.files,
         )
         self._backends = GatewayBackends(snapshot)
         self._unread_policy_error = direct.unread_policies(snapshot)
-        gateways = (gateway.source for gateway in snapshot.gateways)
         # For each Gateway: the annotations that its routes inherit, and the options they give.
         self._defaults: dict[Key | None, tuple[dict[str, str | None], IngressOptions]] = {
             it.key: (
                 gateway_defaults(it),
                 annotations.read(it.annotations, it.labels, it.namespace),
             )
-            for it in gateways
+            for it in (gateway.source for gateway in snapshot.gateways)
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Many routes may share a host, so these answers about a host are computed only once.
@@ -310,7 +306,7 @@ class RouteClaims:
         """Yield the claims of a selected route, and log its problems and its Gateway."""
         source = selected.ingress
         # `pic explain` shows this record.
-        self._notices.keep(selected.ingress.key, selected)
+        self._notices.keep(source.key, selected)
         problems = (*selected.options.problems, *annotations.yaml_problems(source))
         self._notices.add(source, *problems, *selected.errors.values())
         for claim in self._reader.of(selected):
@@ -470,25 +466,19 @@ class RouteClaims:
         if any(map(_protects, (route.source, *refusing_gateways))):
             # The route should be protected, so it also stops a new host that another source claims.
             # Otherwise that host would be public until the next run.
-            kept = dict(self._claimed_by_others(route.source, detached_hostnames)) | kept
+            # With that source's Gateway, both claim the same resource.
+            claimed_by_others = {
+                host: replace(route.source, gateway=other.gateway)
+                for host in detached_hostnames
+                if (other := self._reader.claimants.get((route.source.namespace, host)))
+            }
+            kept = claimed_by_others | kept
         self._report_detached(route, detached_hostnames, kept, problem)
         # A Gateway protects the hosts of a route also while it refuses that route.
         keys: list[Key | None] = [it.key for it in refusing_gateways]
         for host, gateway in product(kept, keys or [None]):
             source, options, _ = self._inheriting(kept[host], gateway)
             yield from self._reader.holding(Selected(source, options, "", ""), host, problem)
-
-    def _claimed_by_others(
-        self, source: Ingress, detached_hostnames: Sequence[str]
-    ) -> Iterator[tuple[str, Ingress]]:
-        """Yield each detached hostname of a route that another source in its namespace claims.
-
-        Each comes with a copy of the route `source` that has the other source's Gateway, so that
-        both claim the same resource.
-        """
-        for host in detached_hostnames:
-            if other := self._reader.claimants.get((source.namespace, host)):
-                yield host, replace(source, gateway=other.gateway)
 
     def _may_keep(self, source: Ingress, host: str, claimed_by_owners: Collection[str]) -> bool:
         """Say whether a route that no listener admits may keep a live host behind a Gateway.
@@ -522,11 +512,9 @@ class RouteClaims:
             self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
             return
         # The route gets no tunnel, and its Gateways stand in for an ingress class.
-        selected = Selected(
-            source, selection.options_of(source, self._settings), "", ", ".join(gateways)
-        )
+        selected = Selected(source, options_of(source, self._settings), "", ", ".join(gateways))
         if not route.attached:
-            self._notices.keep(selected.ingress.key, selected)
+            self._notices.keep(source.key, selected)
         self._notices.put(
             Notice(
                 problem.reason,
@@ -634,11 +622,9 @@ def _waiting(attached: Sequence[Attachment]) -> Problem | None:
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
 
 
-def claims_of(
-    request: PlanRequest, reader: ClaimReader, inventory: Inventory, notices: NoticeLog
-) -> list[Claim]:
+def claims_of(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:
     """Return the claims of all routes."""
-    return RouteClaims(request, reader, inventory, notices).all()
+    return RouteClaims(snapshot, reader).all()
 
 
 def whole_hosts(

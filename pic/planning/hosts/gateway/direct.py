@@ -1,5 +1,6 @@
 """Checks whether Pangolin can apply the rules of an HTTPRoute itself, for `target: routes`."""
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -9,7 +10,6 @@ from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
-from pic.planning.hosts.gateway import header_variables
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
@@ -23,6 +23,19 @@ _PROTECTING_POLICY_KINDS = {
     kinds.ISTIO_POLICY,
     kinds.TLS_POLICY,
 }
+
+
+_VARIABLE = re.compile(
+    r"""%\w+\([^()]*\)(?::\d+)?%  # Envoy: %REQ(x-id)%
+    | %(?![A-F]{2}[A-Z0-9]*%)[A-Z]{3}[A-Z0-9_]*%  # Envoy: %HOSTNAME%, but not the URL %C3%BCBER%20
+    | \$\{[^{}]+\} | \$\([^()]+\) | \$[A-Za-z_]\w*  # nginx, APISIX, Kong and envsubst
+    | %\[[^\[\]]+\] | %\{[^{}]+\}  # HAProxy and Apache
+    | \{[a-z]+[._][-\w.]+\}  # Google Cloud, Azure and Caddy: {client_region}
+    """,
+    re.VERBOSE | re.ASCII,
+)
+_MOST_SHOWN = 80
+_MOST_HEADERS = 10
 
 
 def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
@@ -99,23 +112,42 @@ def options(
     Only the Integration API (`schema.access`) can set headers. The result has warnings about
     variables in headers, and about fields that Pangolin ignores.
     """
-    result, first_rule = annotated, route.rules[0]
+    result, first_rule, problems = annotated, route.rules[0], list(annotated.problems)
     if gateway_settings.scheme and not result.scheme:
         result = replace(result, scheme=gateway_settings.scheme.value)
     # Pangolin sets headers for a whole host, so the first rule's headers (`for_host`) stand for
     # all. The module `whole_hosts` checks that the other rules agree.
     if schema.access and first_rule.filters and first_rule.for_host != NO_ACCESS:
         result = replace(result, access=first_rule.for_host.filled_from(result.access))
-        if variables := tuple(header_variables.problems(route)):
-            result = replace(result, problems=(*result.problems, *variables))
+        problems += _variable_warnings(route)
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = (
             f"Pangolin does not support {_listed(fields)}, so pic leaves that out for this host"
         )
-        result = replace(
-            result, problems=(*result.problems, Problem(Reason.TARGET_CANNOT, message))
+        problems.append(Problem(Reason.TARGET_CANNOT, message))
+    return replace(result, problems=tuple(problems))
+
+
+def _variable_warnings(route: HttpRoute) -> Iterator[Problem]:
+    """Yield a warning for each header of a route that has a variable, such as `%REQ(x-id)%`.
+
+    A Gateway would fill it in, but Pangolin sends it as text. The route is not refused, because a
+    value such as `$filter` may be meant as text.
+    """
+    lines = (
+        line
+        for rule in route.rules
+        for line in (*(rule.headers or ()), *(rule.response_headers or ()))
+    )
+    parts = (line.partition(": ") for line in lines)
+    found = {name: match[0] for name, _, value in parts if (match := _VARIABLE.search(value))}
+    for name, variable in list(found.items())[:_MOST_HEADERS]:
+        message = (
+            f"header {name[:_MOST_SHOWN]} has the variable {variable[:_MOST_SHOWN]}, which"
+            " Pangolin does not fill in and sends as text. If the Gateway should fill it in, set"
+            f" target: gateway in {wording.setting('gateways')}"
         )
-    return result
+        yield Problem(Reason.TARGET_CANNOT, message)
 
 
 def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:

@@ -13,7 +13,6 @@ from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model.ingress import Key, ServiceBackend
 from pic.model.notices import Problem, Reason, digest_of
-from pic.model.policy import declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections
 from pic.planning.hosts.claims import Claim, ClaimedHost
@@ -188,13 +187,7 @@ def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
     ask for. It also covers the version (`serial`) and the start (`since`) of the host's register
     entry, so it expires when the entry changes.
     """
-    options = [it.options for it in claims]
-    asked_policy = declared(
-        access_merge.merged(claims),
-        sso=access_merge.has_sso(options),
-        blocked=any(it.block_access for it in options),
-    )
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
     routes = sorted({it.ingress.about.title for it in claims})
-    request = entry.owners, routes, protections.in_full(asked_policy)
+    request = entry.owners, routes, protections.in_full(access_merge.policy(claims))
     return digest_of(*stack, entry.host, "joined", *request, entry.serial, entry.since)

@@ -13,7 +13,7 @@ from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
 from pic.planning.hosts import effective_access
-from pic.planning.hosts.merged_host import MergedHost
+from pic.planning.hosts.claims import MergedHost
 from pic.planning.hosts.proxies import assignment, filters
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts
 from pic.planning.notice_log import NoticeLog

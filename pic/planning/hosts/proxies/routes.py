@@ -2,16 +2,13 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 
 from pic.model import names
 from pic.model.ingress import (
     UNLISTED,
-    Allowed,
-    From,
-    Gateway,
     Ingress,
     IngressBackend,
     IngressPath,
@@ -189,8 +186,7 @@ def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
 
 def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
     """Yield the routes of HTTPRoutes, of IngressRoutes, and of objects that pic cannot parse."""
-    sources = (*snapshot.ingresses, *snapshot.unchosen)
-    yield from _of_http_routes(sources, snapshot, classes)
+    yield from _of_http_routes(snapshot, classes)
     for ingress_route in snapshot.ingress_routes:
         yield from _of_ingress_route(ingress_route)
     for it in snapshot.all_unreadable:
@@ -286,9 +282,7 @@ def _match(path: IngressPath, software: Software) -> PathMatch:
     return PathMatch(kind, path.path or "/")
 
 
-def _of_http_routes(
-    sources: Sequence[Ingress], snapshot: Snapshot, classes: Classes
-) -> Iterator[ProxyRoute]:
+def _of_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
     """Yield a route for each rule of each HTTPRoute, at each listener that may admit it.
 
     All Gateways count, also those that the settings do not list. If pic has not read a route's
@@ -302,9 +296,11 @@ def _of_http_routes(
     with_selectors = Parents(
         snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files
     )
-    unselective = map(_unselective, snapshot.gateways)
-    without_selectors = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, files=files)
-    for source in sources:
+    without_selectors = Parents(
+        snapshot.gateways, (), [_EVERY_GATEWAY], partial=partial, files=files
+    )
+    without_selectors.assumes_labels = True
+    for source in (*snapshot.ingresses, *snapshot.unchosen):
         if source.route is None:
             continue
         parents = with_selectors if source.namespace in read_namespaces else without_selectors
@@ -323,18 +319,6 @@ def _of_http_routes(
                     source,
                     it.listener,
                 )
-
-
-def _unselective(gateway: Gateway) -> Gateway:
-    """Return a Gateway whose selectors test only a namespace's name, and no other label."""
-
-    def widened(allowed: Allowed) -> Allowed:
-        # pic knows the label with the name of a namespace without reading it.
-        known = tuple(it for it in allowed.selector if it.key == "kubernetes.io/metadata.name")
-        return allowed._replace(selector=known) if allowed.origin is From.SELECTOR else allowed
-
-    listeners = tuple(it._replace(allowed=widened(it.allowed)) for it in gateway.listeners)
-    return gateway._replace(listeners=listeners, allowed=widened(gateway.allowed))
 
 
 def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:

@@ -9,7 +9,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
@@ -18,16 +17,14 @@ from pic.model.notices import MOST_HOSTS, Problem, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.planning.desired import RefusedClaim
-from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
+from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader, MergedHost
 from pic.planning.hosts.merge import Merger
-from pic.planning.hosts.merged_host import MergedHost
 from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.public_ports import port_lists
 from pic.planning.hosts.public_ports.port_lists import PortEntry
 from pic.planning.hosts.routes import BackendError, Route, Routes
-from pic.planning.hosts.rules import HostRules, ResolvedTunnel
-from pic.planning.notice_log import MOST_PORTS, NoticeLog
-from pic.planning.ownership.inventory import Inventory
+from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
@@ -44,16 +41,12 @@ _NOT_BY_OPERATOR = Problem(
 )
 
 
-@frozen
 class PortClaims:
     """Finds the claims of Services on ports."""
 
-    snapshot: Snapshot
-    settings: Settings
-    rules: HostRules
-    inventory: Inventory
-    reader: ClaimReader
-    notices: NoticeLog
+    def __init__(self, snapshot: Snapshot, reader: ClaimReader) -> None:
+        self.snapshot, self.reader = snapshot, reader
+        self.settings, self.notices = reader.settings, reader.notices
 
     def all(self) -> list[Claim]:
         """Return the claims of all Services on ports, as far as `pic:portPolicy` allows them.
@@ -82,7 +75,7 @@ class PortClaims:
         selected = Selected(
             service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
         )
-        self.notices.keep(selected.ingress.key, selected)
+        self.notices.keep(service.key, selected)
         refusal = _protection_refusal(service) if self.snapshot.schema.access else _NOT_BY_OPERATOR
         if refusal:
             self.notices.add(service, refusal)
@@ -103,7 +96,7 @@ class PortClaims:
     def _claim(self, selected: Selected, port: PortEntry) -> Claim:
         """Return the claim of a Service on one public port."""
         service, options = selected.ingress, selected.options
-        tunnel = self.rules.find(selected.tunnel, service.namespace)
+        tunnel = self.reader.rules.find(selected.tunnel, service.namespace)
         if isinstance(tunnel, ResolvedTunnel):
             tunnel = replace(tunnel, organization=None)  # a port needs none of its domains
         backend = ServiceBackend(service.name, port.backend)
@@ -130,7 +123,9 @@ class PortClaims:
         # Reversed, so that the first problem of each protocol wins.
         problems = {it.protocol: it.problem for it in reversed(broken_items) if it.problem}
         listed = set(service.hosts) if problems else set()
-        unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
+        unlisted = (
+            it for it in self.reader.inventory.owned_by(service.key) if it.host not in listed
+        )
         problem_by_port = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, error=why) for host, why in problem_by_port.items() if why)
         if not any(problem_by_port.values()):
@@ -138,7 +133,7 @@ class PortClaims:
 
     def _live_ports(self, service: Ingress) -> list[str]:
         """Return the names of the live ports of a Service, such as `tcp:15432`."""
-        return [live.host for live in self.inventory.owned_by(service.key)]
+        return [live.host for live in self.reader.inventory.owned_by(service.key)]
 
     def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
         """Yield the claims that `pic:portPolicy` allows, and note the others as refused.
@@ -223,10 +218,7 @@ class PortMerger(Merger):
             # A port has no scheme. Passing "http" only makes the resolver ignore `appProtocol`.
             target = resolver.resolve(backend, service.namespace, "http").target
         except BackendError as error:
-            problem = replace(error.problem, message=f"{host}: {error}", host=host)
-            routing.flaws.add(problem.reason)
-            routing.broken.append((service, problem))
-            self.notices.add(service, problem)
+            routing.leave_out(service, error.problem.reason, f"{host}: {error}")
         else:
             routing.routes.append(Route(Backend(target.ip, target.port), paths.ROOT, service, host))
         return routing
