@@ -17,22 +17,17 @@ from pic.model.policy import AccessPolicy, declared
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.sources.keys import SECRET_REFS, VISIBILITY
+from pic.planning.sources.keys import PASSING, VISIBILITY
 
 T = TypeVar("T")
 
-# The annotation of each part, and what happens where Ingresses disagree on it.
-_ONLY_COMMON_ENTRIES = "only the entries that all of them list apply"
+# What happens where Ingresses disagree on a part of `Access`.
+
 _ONLY_COMMON_METHODS = "only the authentication methods that all of them have apply"
-_ANNOTATION_AND_OUTCOME = {
-    "roles": ("sso-roles", _ONLY_COMMON_ENTRIES),
-    "users": ("sso-users", _ONLY_COMMON_ENTRIES),
-    "emails": ("whitelist-emails", _ONLY_COMMON_ENTRIES),
-    "rules": (
-        "rules",
-        "every deny rule applies, and any other rule applies only if all of them have it",
-    ),
-    **{lock: (name, _ONLY_COMMON_METHODS) for lock, name in SECRET_REFS.items()},
+_OUTCOMES = {
+    **dict.fromkeys(("roles", "users", "emails"), "only the entries that all of them list apply"),
+    "rules": "every deny rule applies, and any other rule applies only if all of them have it",
+    **dict.fromkeys(LOCKS, _ONLY_COMMON_METHODS),
 }
 
 
@@ -51,7 +46,9 @@ def merged(claims: Sequence[Claim]) -> Access:
         _intersection(_requested(claims, "users")),
         _intersection(_requested(claims, "emails")),
         _rules(claims),
-        OptionValues({option: _first(_option_values(claims, option)) for option in OPTIONS}),
+        OptionValues(
+            {option: next(iter(_option_values(claims, option)), None) for option in OPTIONS}
+        ),
         headers=_first(it.headers for it in access),
         response_headers=_first(it.response_headers for it in access),
         password=_common_stamp(_requested(claims, "password")),
@@ -87,8 +84,6 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     PIN or basic auth. So if any source names such a lock, every source that asks for a login must
     also ask for `sso`.
     """
-    if len(options) == 1:
-        return options[0].sso
     if not any(it.sso for it in options):
         return False
     if any(map(names_lock, options)):
@@ -145,11 +140,10 @@ def _rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None:
     """Return the rules of a host: the denials of its Gateways, and then those of its sources."""
     denials = [rule for it in claims for rule in it.ingress.denials]
     claims = _without_denials(claims)
-    lists = [it.options.access.rules for it in claims]
-    rules = _merged_rules([it for it in lists if it is not None])
-    if rules is None and not denials:
+    lists = [rules for it in claims if (rules := it.options.access.rules) is not None]
+    if not lists and not denials:
         return None
-    return tuple(dict.fromkeys((*denials, *_behind_login(rules or (), claims))))
+    return tuple(dict.fromkeys((*denials, *_behind_login(_merged_rules(lists), claims))))
 
 
 def _without_denials(claims: Sequence[Claim]) -> list[Claim]:
@@ -187,14 +181,14 @@ def _intersection(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
     return tuple(sorted(named[0].intersection(*named))) if named else None
 
 
-def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | None:
-    """Return one list of access rules from the lists of several sources; None without a list.
+def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...]:
+    """Return one list of access rules from the lists of several sources.
 
     Equal lists stay as they are. Otherwise every `deny` rule comes first, followed by the other
     rules that all lists have.
     """
     if len(set(lists)) <= 1:
-        return lists[0] if lists else None
+        return lists[0] if lists else ()
     denied = dict.fromkeys(rule for listed in lists for rule in listed if rule.action == DENY)
     others = [it for it in lists[0] if it not in denied and all(it in listed for listed in lists)]
     return (*denied, *others)
@@ -219,9 +213,9 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
         if len(values) > 1:
             yield name, outcome
     own_claims = _without_denials(claims)
-    for part, (name, outcome) in _ANNOTATION_AND_OUTCOME.items():
+    for part, outcome in _OUTCOMES.items():
         if _disagree(own_claims, part):
-            yield name, outcome
+            yield PASSING[part], outcome
     for option in OPTIONS:
         if len(set(_option_values(claims, option))) > 1:
             yield option.annotation, oldest_decides

@@ -21,7 +21,7 @@ from pic.model.plan import LiveResource, Resource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
 from pic.planning.desired import RefusedClaim, RequestedAccess
 from pic.planning.hosts import api_host
-from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
+from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import HOLDS, NO_OPTIONS, PREFIX, IngressOptions
@@ -58,14 +58,15 @@ def public_host(domain: str, subdomain: str | None) -> str:
 
 
 def split_host(
-    host: str, options: IngressOptions, organization: Organization | None, settings: Settings
+    host: str, options: IngressOptions, tunnel: ResolvedTunnel | Problem, settings: Settings
 ) -> Split:
     """Return the base domain and the subdomain under which the host of a rule is published.
 
     `app.example.com` gives `example.com` and `app`. The annotations `domain-name` and `subdomain`
-    replace either half. The result also says what decided the base domain, and whether the Pangolin
-    organisation lacks a verified domain for the host.
+    replace either half. The result also says what decided the base domain, and whether the
+    tunnel's organisation lacks a verified domain for the host.
     """
+    organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
     base, basis = _base_domain(host, organization, settings)
     unverified = organization is not None and basis is not DomainBasis.VERIFIED
     if not options.domain:
@@ -84,22 +85,15 @@ def _base_domain(
     """Return the base domain that a host has without annotations, and what decided it."""
     # Pangolin accepts only verified domains, so they come first. The Public Suffix List comes last,
     # because it does not know which zones their owners have delegated.
-    if organization and (verified := names.suffix_of(host, _usable_domains(host, organization))):
-        return verified, DomainBasis.VERIFIED
+    if organization:
+        # An *exact* domain covers no subdomain, so it counts only if it is the host.
+        exact = set(organization.exact) - {host}
+        usable = tuple(it for it in organization.verified if it not in exact)
+        if verified := names.suffix_of(host, usable):
+            return verified, DomainBasis.VERIFIED
     if listed := names.suffix_of(host, settings.domains):
         return listed, DomainBasis.SETTING
     return names.registrable(host), DomainBasis.PUBLIC_SUFFIX
-
-
-def _usable_domains(host: str, organization: Organization) -> tuple[str, ...]:
-    """Return the organisation's verified domains that may serve as the base domain of a host.
-
-    An *exact* domain covers only itself and no subdomain, so it counts only if it is the host.
-    """
-    if not organization.exact:
-        return organization.verified
-    exact = set(organization.exact) - {host}
-    return tuple(domain for domain in organization.verified if domain not in exact)
 
 
 @frozen
@@ -134,11 +128,6 @@ class Claim(HostOrPort):
     def organization(self) -> Organization | None:
         """The Pangolin organisation of the claim's tunnel, if that is known."""
         return self.tunnel.organization if isinstance(self.tunnel, ResolvedTunnel) else None
-
-    @property
-    def applicant(self) -> Applicant:
-        """The claim's host, namespace and visibility, for the message about a conflict."""
-        return Applicant(self.host, self.ingress.home, bool(self.options.access.private))
 
     @property
     def object_name(self) -> str:
@@ -328,6 +317,12 @@ class ClaimReader:
         self.refused.append(RefusedClaim(ingress, host, problem))
         self.notices.add(ingress, problem)
 
+    def _refuse_invalid(self, ingress: Ingress, host: str, error: ValueError) -> None:
+        """Refuse a host whose name is not valid."""
+        self._refuse(
+            ingress, host, Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
+        )
+
     def of(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of a source that `pic:hostPolicy` allows."""
         for claim in filter(self._is_allowed, self._unchecked_claims(selected)):
@@ -351,10 +346,13 @@ class ClaimReader:
         problem = Problem(Reason.INVALID_OBJECT, source.problem)
         return self._keeping_live_hosts(ingress, NO_OPTIONS, problem)
 
-    def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
+    def holding(
+        self, source: Ingress, options: IngressOptions, host: str, problem: Problem
+    ) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
-        claim = Claim(host, selected.ingress, selected.options, error=problem, rule_host=host)
-        return filter(self._is_allowed, [claim])
+        return filter(
+            self._is_allowed, [Claim(host, source, options, error=problem, rule_host=host)]
+        )
 
     def _is_allowed(self, claim: Claim) -> bool:
         """Say whether a source may use the host that it claims, and refuse the claim if not.
@@ -388,32 +386,27 @@ class ClaimReader:
         # Only the Integration API (`named_sites`) can give one host several tunnels.
         if "," in selected.tunnel and not self.settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
-        by_host = self._paths_by_host(selected.ingress)
-        problem = self._why_hosts_unknown(selected, len(by_host))
+        ingress, options = selected.ingress, selected.options
+        by_host = self._paths_by_host(ingress)
+        # `unusable` is the problem of the first annotation that pic cannot read.
+        problem = options.unusable if options.hosts_unknown else None
+        # One subdomain for several hosts would give all of them the same public host.
+        if options.subdomain and len(by_host) > 1:
+            key = f"{PREFIX}subdomain"
+            message = (
+                f"{key} needs an Ingress with one host, but this Ingress has {len(by_host)}. Until"
+                f" this is corrected, {HOLDS}"
+            )
+            problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
+            self.notices.add(ingress, problem)
         if problem is None:
             for host, paths in by_host.items():
                 yield from self._claim(selected, host, tuple(paths))
             return
         # A source without live hosts has nothing to keep, so its hosts are reported as refused.
-        if not self._live_objects(selected.ingress):
-            self.refused += (RefusedClaim(selected.ingress, host, problem) for host in by_host)
-        yield from self._keeping_live_hosts(selected.ingress, selected.options, problem)
-
-    def _why_hosts_unknown(self, selected: Selected, host_count: int) -> Problem | None:
-        """Return why the public hosts of a source are unknown; None if they are known."""
-        options = selected.options
-        # One subdomain for several hosts would give all of them the same public host.
-        if options.subdomain and host_count > 1:
-            key = f"{PREFIX}subdomain"
-            message = (
-                f"{key} needs an Ingress with one host, but this Ingress has {host_count}. Until"
-                f" this is corrected, {HOLDS}"
-            )
-            problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
-            self.notices.add(selected.ingress, problem)
-            return problem
-        # `unusable` is the problem of the first annotation that pic cannot read.
-        return options.unusable if options.hosts_unknown else None
+        if not self._live_objects(ingress):
+            self.refused += (RefusedClaim(ingress, host, problem) for host in by_host)
+        yield from self._keeping_live_hosts(ingress, options, problem)
 
     def _keeping_live_hosts(
         self, ingress: Ingress, options: IngressOptions, error: Problem
@@ -429,13 +422,25 @@ class ClaimReader:
         )
 
     def _paths_by_host(self, ingress: Ingress) -> dict[str, list[IngressPath]]:
-        """Return the paths of a source by host, and refuse the rules without a usable host."""
+        """Return the paths of a source by host, except those for a challenge of cert-manager.
+
+        The rules without a usable host are refused.
+        """
         by_host: dict[str, list[IngressPath]] = defaultdict(list)
         for rule in ingress.rules:
             host = self._host(ingress, rule)
             if host is None:
                 continue
-            paths = self._without_solvers(ingress, host, rule)
+            paths = []
+            for path in rule.paths:
+                if is_solver_path(path):
+                    message = (
+                        f"{shown_path(path)} serves a challenge of cert-manager, so pic leaves it"
+                        " out"
+                    )
+                    self.notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
+                else:
+                    paths.append(path)
             # A rule that has only the path of a cert-manager challenge does not claim its host.
             if paths or not rule.paths:
                 by_host[host] += paths
@@ -454,21 +459,8 @@ class ClaimReader:
             return names.public(rule.host)
         except names.UnusableHostError as error:
             # 253 characters are the most that a host name may have.
-            host = rule.host[:253]
-            self._refuse(ingress, host, _not_exposed(host, error))
+            self._refuse_invalid(ingress, rule.host[:253], error)
             return None
-
-    def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
-        """Return the paths of a rule, except those for a challenge of cert-manager."""
-        others = []
-        for path in rule.paths:
-            if is_solver_path(path):
-                written = shown_path(path)
-                message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
-                self.notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
-            else:
-                others.append(path)
-        return others
 
     def _claim(
         self, selected: Selected, host: str, paths: tuple[IngressPath, ...]
@@ -481,17 +473,18 @@ class ClaimReader:
         """
         ingress, options = selected.ingress, selected.options
         tunnel = self._tunnel(selected, host)
-        domain, subdomain, unverified, basis = self._split(host, options, tunnel)
+        domain, subdomain, unverified, basis = split_host(host, options, tunnel, self.settings)
         try:
             public_name = public_host(domain, subdomain) if options.moves else host
         except names.UnusableHostError as error:
-            self._refuse(ingress, host, _not_exposed(host, error))
+            self._refuse_invalid(ingress, host, error)
             return
-        # If annotations move a host, the result depends on the base domain. While that domain is
-        # uncertain, the result may be wrong, so the live hosts stay.
-        if public_name != host and (problem := _domain_doubt(host, tunnel, unverified=unverified)):
+        # If annotations move a host, the result depends on the base domain. That is uncertain while
+        # the tunnel is unusable or no verified domain covers the host, so the live hosts stay.
+        if public_name != host and (unverified or isinstance(tunnel, Problem)):
             live_hosts = {live.host for live in self._live_objects(ingress)}
             if live_hosts and public_name not in live_hosts:
+                problem = tunnel if isinstance(tunnel, Problem) else _not_verified(host)
                 self.notices.add(ingress, problem)
                 yield from self._keeping_live_hosts(ingress, options, problem)
                 return
@@ -515,16 +508,16 @@ class ClaimReader:
         Some targets (`live_keep`) let a live host stay on its tunnel, and `keep` returns that
         tunnel or None. Otherwise `find` looks up the name that the source or the settings give.
         """
-        ingress, is_renamed = selected.ingress, selected.options.moves
+        home, is_renamed = selected.ingress.home, selected.options.moves
         if self.rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
-                tunnel = self.rules.keep(selected.tunnel, ingress.home, ref)
+                tunnel = self.rules.keep(selected.tunnel, home, ref)
                 # If annotations rename the host, only the live host with the new name counts.
                 if tunnel and (
                     not is_renamed or self._may_move_to(live_hosts, selected, host, tunnel)
                 ):
                     return tunnel
-        return self.rules.find(selected.tunnel, ingress.home)
+        return self.rules.find(selected.tunnel, home)
 
     def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
         """Return the tunnels of the live objects that may be this host, each with their hosts.
@@ -557,7 +550,7 @@ class ClaimReader:
 
         The new name depends on the verified domains of the tunnel's organisation.
         """
-        split = self._split(host, selected.options, tunnel)
+        split = split_host(host, selected.options, tunnel, self.settings)
         # Without a verified domain the new name is uncertain, so it may be any of them.
         if split.unverified or isinstance(tunnel, Problem):
             return True
@@ -565,16 +558,6 @@ class ClaimReader:
             return public_host(split.domain, split.subdomain) in live_hosts
         except names.UnusableHostError:
             return False
-
-    def _split(self, host: str, options: IngressOptions, tunnel: ResolvedTunnel | Problem) -> Split:
-        """Return the base domain and subdomain of a host, by the domains of the tunnel."""
-        organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
-        return split_host(host, options, organization, self.settings)
-
-
-def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
-    """Return the problem of a host whose name is not valid."""
-    return Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
 
 
 def _no_rules(ingress: Ingress) -> Problem:
@@ -585,21 +568,10 @@ def _no_rules(ingress: Ingress) -> Problem:
     return Problem(Reason.EMPTY_HOST, message)
 
 
-def _domain_doubt(
-    host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool
-) -> Problem | None:
-    """Return why the base domain of a host is uncertain now; None if it is certain.
-
-    The base domain comes from the verified domains of the tunnel's organisation. So it is uncertain
-    if the tunnel is unusable, or if none of those domains covers the host.
-    """
-    if isinstance(tunnel, Problem):
-        return tunnel
-    if unverified:
-        return Problem(
-            Reason.DOMAIN_NOT_VERIFIED,
-            f"no verified domain of the tunnel's organisation covers {host}, so the existing hosts"
-            " of the Ingress stay unchanged",
-            host,
-        )
-    return None
+def _not_verified(host: str) -> Problem:
+    """Return the problem of a renamed host that no verified domain covers."""
+    message = (
+        f"no verified domain of the tunnel's organisation covers {host}, so the existing hosts of"
+        " the Ingress stay unchanged"
+    )
+    return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)

@@ -144,9 +144,7 @@ def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
     `objects` are the host's live resources. Each name comes once, as the JSON of a review spells
     it, such as "sso" or "blockAccess". Widenings that need no approval are left out.
     """
-    names: list[str] = []
-    for live in objects:
-        before = found(live)
-        widenings = needing_approval(before, after(resource, live))
-        names += (_JSON_NAMES.get(it.token, it.token) for it in widenings)
-    yield from dict.fromkeys(names)
+    widenings = (
+        it for live in objects for it in needing_approval(found(live), after(resource, live))
+    )
+    yield from dict.fromkeys(_JSON_NAMES.get(it.token, it.token) for it in widenings)

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.core.frozen import frozen
+from pic.model.access import Access
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel
@@ -57,52 +57,51 @@ def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
     return replace(claimed, claims=tuple(with_sso))
 
 
-@frozen
-class Logins:
-    """Checks the locks and the visibility that claims ask for."""
+def checked(
+    claimed: ClaimedHost, secrets: locks.Secrets, inventory: Inventory, settings: Settings
+) -> tuple[ClaimedHost, Sequence[Flaw]]:
+    """Return the host with the version of each Secret filled in, and the flaws of its logins.
 
-    secrets: locks.Secrets
-    inventory: Inventory
-    settings: Settings
+    A flaw is a claim with the reason why it cannot get its protection, such as a missing
+    Secret. If there is any flaw, every claim of the host gets an error.
+    """
+    if not any(map(_wants_lock_or_privacy, claimed.claims)):
+        return claimed, ()
+    flaws = [*private.flaws(claimed.claims), *_conflicts(claimed)]
+    before = inventory.remembered_access(claimed.host)
+    claims = [_stamped(claim, flaws, secrets, before, settings) for claim in claimed.claims]
+    # Without the claim that asks for protection, the others would expose a new host openly.
+    if flaws:
+        cause, problem = flaws[0]
+        message = f"the host waits for the protection of {cause.ingress.about.title}"
+        for index, claim in enumerate(claims):
+            if claim.error:
+                continue
+            error = next((why for it, why in flaws if it.ingress == claim.ingress), None)
+            if error is None:
+                error = Problem(problem.reason, message)
+                flaws.append((claim, error))
+            claims[index] = replace(claim, error=error)
+    return replace(claimed, claims=tuple(claims)), flaws
 
-    def checked(self, claimed: ClaimedHost) -> tuple[ClaimedHost, Sequence[Flaw]]:
-        """Return the host with the version of each Secret filled in, and the flaws of its logins.
 
-        A flaw is a claim with the reason why it cannot get its protection, such as a missing
-        Secret. If there is any flaw, every claim of the host gets an error.
-        """
-        if not any(map(_wants_lock_or_privacy, claimed.claims)):
-            return claimed, ()
-        flaws = [*private.flaws(claimed.claims), *_conflicts(claimed)]
-        claims = [self._stamped(claim, flaws) for claim in claimed.claims]
-        # Without the claim that asks for protection, the others would expose a new host openly.
-        if flaws:
-            cause, problem = flaws[0]
-            message = f"the host waits for the protection of {cause.ingress.about.title}"
-            for index, claim in enumerate(claims):
-                if claim.error:
-                    continue
-                error = next((why for it, why in flaws if it.ingress == claim.ingress), None)
-                if error is None:
-                    error = Problem(problem.reason, message)
-                    flaws.append((claim, error))
-                claims[index] = replace(claim, error=error)
-        return replace(claimed, claims=tuple(claims)), flaws
+def _stamped(
+    claim: Claim, flaws: list[Flaw], secrets: locks.Secrets, before: Access, settings: Settings
+) -> Claim:
+    """Return a claim in which each password, PIN or basic auth names its Secret's version.
 
-    def _stamped(self, claim: Claim, flaws: list[Flaw]) -> Claim:
-        """Return a claim in which each password, PIN or basic auth names its Secret's version.
-
-        If a Secret is unusable, the value becomes empty, and the problem is appended to `flaws`.
-        """
-        access, before = claim.options.access, self.inventory.remembered_access(claim.host)
-        stamps: dict[str, Any] = {}
-        for lock, secret_name in access.locks.items():
-            if problem := locks.flaw(lock, secret_name, self.secrets, self.settings):
-                flaws.append((claim, problem))
-                stamps[lock] = ""
-            else:
-                stamps[lock] = locks.stamp(lock, secret_name, self.secrets, before)
-        return replace(claim, options=replace(claim.options, access=replace(access, **stamps)))
+    If a Secret is unusable, the value becomes empty, and the problem is appended to `flaws`.
+    `before` is what pic has set so far.
+    """
+    access = claim.options.access
+    stamps: dict[str, Any] = {}
+    for lock, secret_name in access.locks.items():
+        if problem := locks.flaw(lock, secret_name, secrets, settings):
+            flaws.append((claim, problem))
+            stamps[lock] = ""
+        else:
+            stamps[lock] = locks.stamp(lock, secret_name, secrets, before)
+    return replace(claim, options=replace(claim.options, access=replace(access, **stamps)))
 
 
 def _wants_lock_or_privacy(claim: Claim) -> bool:

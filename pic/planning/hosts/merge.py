@@ -12,7 +12,6 @@ Behind a Gateway, it is the oldest claim of a namespace that owns the host.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from pic.core import wording
@@ -38,7 +37,7 @@ from pic.planning.hosts import (
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
 from pic.planning.hosts.routes import Resolver, Route, Routes
-from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
+from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import OwnerKind
@@ -50,7 +49,7 @@ if TYPE_CHECKING:
     from pic.planning.hosts.proxies.exposure import ProxyExposure
 
 _PUBLIC = AccessLevel.PUBLIC
-_ASKS_FOR_BLOCK = attrgetter("block_access")
+
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.
 REASONS_TO_DELETE = frozenset({Reason.EXTERNAL_NAME_REFUSED})
@@ -86,7 +85,7 @@ class Merger:
     Attributes:
         stack: The value of the stack label.
         now: The time in RFC 3339 and UTC; empty if it is unknown.
-        on_cluster: Whether the schema is that of a CRD in a cluster.
+        crd: How a message names the CRD of PangolinResources.
         exposure: Checks the hosts that lead to a proxy; None in a stack without proxies.
     """
 
@@ -98,7 +97,7 @@ class Merger:
     stack: str
     notices: NoticeLog
     now: str
-    on_cluster: bool
+    crd: str
     exposure: "ProxyExposure | None" = None
 
     def merged(self, claimed: ClaimedHost) -> MergedHost:
@@ -109,16 +108,17 @@ class Merger:
         # A plain host asks only for paths, `sso` and a block, so it skips most checks.
         is_plain = claimed.is_plain
         if not is_plain:
-            claimed = target_limits.TargetLimits(self.schema, self.rules, self.notices).applied(
-                claimed
-            )
+            claimed = target_limits.applied(claimed, self.schema, self.rules, self.notices)
         if self.settings.default_login:
             claimed = logins.with_default(claimed, self.inventory)
         flaws: Sequence[logins.Flaw] = ()
         if not is_plain and self.schema.access:
-            checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
-            claimed, flaws = checker.checked(claimed)
-            self._warn_of_secrets(claimed)
+            claimed, flaws = logins.checked(
+                claimed, self.rules.secrets, self.inventory, self.settings
+            )
+            for claim in claimed.claims:
+                warnings = locks.warnings(claim.options.access, self.rules.secrets, claimed.host)
+                self.notices.add(claim.ingress, *warnings)
         access = NO_ACCESS if is_plain else self._access(claimed)
         resource, obstacles = self._resource_or_held(claimed, access)
         merged = MergedHost(claimed, resource, obstacles, self._requested(claimed, access, flaws))
@@ -129,14 +129,6 @@ class Merger:
         if not is_plain or (merged.resource and merged.resource.held):
             logins.report(claimed, flaws, merged.resource, self.inventory, self.notices)
         return merged if is_plain else self._check_foreign_protection(merged)
-
-    def _warn_of_secrets(self, claimed: ClaimedHost) -> None:
-        """Warn of passwords and PINs that contain an invisible character."""
-        for claim in claimed.claims:
-            self.notices.add(
-                claim.ingress,
-                *locks.warnings(claim.options.access, self.rules.secrets, claimed.host),
-            )
 
     def _requested(
         self, claimed: ClaimedHost, access: Access, flaws: Sequence[logins.Flaw]
@@ -154,16 +146,15 @@ class Merger:
         obstacles += [
             it.unusable.stop for it in options if it.protection_unreadable and it.unusable
         ]
-        if access is not NO_ACCESS:
-            for _, message in target_limits.unsupported(claimed.claims, self.schema):
-                obstacles.append(Stop(Reason.PROTECTION_UNSUPPORTED, message))
+        for _, message in target_limits.unsupported(claimed.claims, self.schema):
+            obstacles.append(Stop(Reason.PROTECTION_UNSUPPORTED, message))
         # Whitelists without an address in common fall back on the login for administrators.
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
         # A part that no annotation sets any more is asked to be empty. After an error pic cannot
         # tell that, because the annotation may still be there and only be unreadable.
         if not claimed.has_error:
             access = access.clearing(self._previous_access(claimed, access))
-        policy = declared(access, sso=sso, blocked=any(map(_ASKS_FOR_BLOCK, options)))
+        policy = declared(access, sso=sso, blocked=any(it.block_access for it in options))
         return RequestedAccess(policy, tuple(obstacles))
 
     def _check_foreign_protection(self, merged: MergedHost) -> MergedHost:
@@ -224,9 +215,7 @@ class Merger:
         Services.
         """
         # This check comes first, so that it is reported even where something else holds the host.
-        unsupported: list[Problem] = []
-        if access is not NO_ACCESS or not self.schema.protection:
-            unsupported += self._unsupported_protection(claimed)
+        unsupported = list(self._unsupported_protection(claimed))
         obstacles = [*unsupported, *self._deletions(claimed)]
         claims = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
         claim_errors = [claim.error for claim in claimed.claims if claim.error]
@@ -260,11 +249,6 @@ class Merger:
             self.notices.add(oldest.ingress, replace(problem, host=claimed.host))
             return self._held(claimed), [*obstacles, problem]
         return self._resource(claimed, claims, spec, name), obstacles
-
-    @property
-    def _crd(self) -> str:
-        """How a message names the CRD of PangolinResources."""
-        return crd_name(on_cluster=self.on_cluster)
 
     def _resource(
         self, claimed: ClaimedHost, claims: Sequence[Claim], spec: Spec, name: str
@@ -311,14 +295,13 @@ class Merger:
         # The target has `sso` and a block. A held host may gain them, and keeps those it has.
         if self.schema.protection:
             sso, block = bool(http.sso) or sso, bool(http.block_access) or block
-        http = replace(http, sso=sso, block_access=block)
         # The target also has roles, users, whitelists, rules and passwords.
         if self.schema.access:
             access = self._held_access(claimed, asked, spec, has_login=has_login)
             spec = replace(spec, access=access.filled_from(spec.access))
             if has_login and claimed.is_private:
                 # The users of a private host come through their clients, not through a login page.
-                http = replace(http, sso=bool(spec.http.sso))
+                sso = bool(http.sso)
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
         # Rules that the target lacks count like unreadable ones.
         wants_login = self.rules.known(asked).rules != asked.rules or any(
@@ -326,19 +309,19 @@ class Merger:
         )
         if is_open and self.schema.protection and wants_login:
             # pic cannot tell who is meant to pass, only that it is not everyone.
-            http = replace(http, sso=True)
-        spec = replace(spec, http=http)
+            sso = True
+        spec = replace(spec, http=replace(http, sso=sso, block_access=block))
         kept = replace(self._resource(claimed, claimed.claims, spec, live.name), held=True)
-        return self._narrowed(kept, claimed) if self.schema.access else kept
+        return self._narrowed(kept, claimed, asked) if self.schema.access else kept
 
-    def _narrowed(self, held: Resource, claimed: ClaimedHost) -> Resource:
+    def _narrowed(self, held: Resource, claimed: ClaimedHost, requested: Access) -> Resource:
         """Return a held host without the visitors that its claims no longer let in.
 
         `held` is the host in its live form. Only the requested changes that restrict access are
         applied. `held` is returned unchanged if the host is to turn private or public, or if the
         result would let in anyone new.
         """
-        requested, spec = self._access(claimed), held.spec
+        spec = held.spec
         if bool(requested.private) != bool(spec.access.private):
             return held
         sso = bool(spec.http.sso)
@@ -368,15 +351,14 @@ class Merger:
         or becomes private gets at most roles and users. Any other host gets all that is requested.
         Roles or users that the target does not know are left out.
         """
-        options = claimed.options
         if claimed.has_error:
             if has_login:
                 return NO_ACCESS
             # Any login closes a public host, whatever else is wrong.
             locks: dict[str, Any] = asked.locks
-            if not (asked.emails or asked.locks or access_merge.has_sso(options)):
+            if not (asked.emails or asked.locks or access_merge.has_sso(claimed.options)):
                 # The claims share no login, so take the passwords of the first that has any.
-                locks = next(filter(None, (it.access.locks for it in options)), {})
+                locks = next(filter(None, (it.access.locks for it in claimed.options)), {})
             return Access(emails=asked.emails, **locks)
         if asked.private or live.access.private:
             keeps_visibility = asked.private == live.access.private
@@ -405,7 +387,7 @@ class Merger:
             # Whitelists without an address in common would leave the host with no login at all.
             or (access.emails == () and not any(map(access_merge.names_lock, options)))
         )
-        return sso, any(map(_ASKS_FOR_BLOCK, options))
+        return sso, any(it.block_access for it in options)
 
     def _obstacles(
         self, claimed: ClaimedHost, oldest: Claim, name: str, access: Access
@@ -438,12 +420,13 @@ class Merger:
         if other := self.inventory.blocking(host, claimed.live):
             kind, advice = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
             # The target may word this conflict itself.
-            target_problem = self.rules.taken(oldest.applicant, other, kind, advice)
+            applicant = Applicant(host, oldest.ingress.home, bool(oldest.options.access.private))
+            target_problem = self.rules.taken(applicant, other, kind, advice)
             return target_problem or self._object_conflict(
                 f"already exposes {host}", other.key, host
             )
         key = (oldest.ingress.home, name)
-        name_owner = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
+        name_owner = self.inventory.owner_kinds.get(key)
         if name_owner in _KEEPS_ITS_NAME and not (claimed.live and claimed.live.key == key):
             return self._object_conflict(f"has the name that {host} needs", key, host)
         return None
@@ -500,7 +483,7 @@ class Merger:
         if oldest.subdomain is not None or self.schema.subdomain_optional:
             return None
         message = (
-            f"{oldest.host} is its own base domain, and {self._crd} requires a subdomain. Use a"
+            f"{oldest.host} is its own base domain, and {self.crd} requires a subdomain. Use a"
             " subdomain, name a parent domain in the annotation"
             f" pangolin.ingress.k8s.io/domain-name or in {wording.setting('domains')}, or upgrade"
             " the Pangolin operator"
@@ -531,7 +514,7 @@ class Merger:
         # An older CRD lacks even `sso` and the block.
         if not self.schema.protection:
             message = (
-                f"{self._crd} has no sso and no blockAccess, so the host would be open to the"
+                f"{self.crd} has no sso and no blockAccess, so the host would be open to the"
                 " public. Upgrade the Pangolin operator, or remove the annotation"
             )
             asking += [
@@ -635,7 +618,13 @@ class Merger:
     def _targets(self, oldest: Claim, routing: Routes) -> tuple[Backend, ...]:
         """Return the backends of a host, and warn if the operator may mix up their paths."""
         if self.schema.single_target:
-            return (self._single_target(routing),)
+            # An older CRD allows one backend. That of the root or of the shortest path serves the
+            # whole host.
+            best, *others = sorted(routing.routes, key=_root_first)
+            for route in others:
+                message = f"{self.crd} allows one target per host, so {route.written} is left out"
+                routing.report(route.ingress, Reason.SINGLE_TARGET_ONLY, message)
+            return (replace(best.target, path=None, match=None, priority=None),)
         targets = routes.targets(routing, by_path=self.schema.routes_by_path)
         if len(targets) == 1 or self.schema.routes_by_path:
             return targets
@@ -648,18 +637,6 @@ class Merger:
             )
             routing.report(oldest.ingress, Reason.PATHS_MAY_MIX, message)
         return targets
-
-    def _single_target(self, routing: Routes) -> Backend:
-        """Return the one backend of a host, for an older CRD that allows no more.
-
-        That is the backend of the root or of the shortest path, and it serves the whole host. The
-        other paths are reported as left out.
-        """
-        best, *others = sorted(routing.routes, key=_root_first)
-        for route in others:
-            message = f"{self._crd} allows one target per host, so {route.written} is left out"
-            routing.report(route.ingress, Reason.SINGLE_TARGET_ONLY, message)
-        return replace(best.target, path=None, match=None, priority=None)
 
 
 def _decisive_path_problem(routing: Routes) -> Problem:

@@ -18,7 +18,7 @@ from pic.model import unmanaged
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Verdict, digest_of
 from pic.model.plan import LiveResource
-from pic.model.policy import OPEN, AccessPolicy, declared
+from pic.model.policy import OPEN, declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, effective_access, protections, stack_conflicts
 from pic.planning.hosts.claims import Claim, ClaimedHost, ConflictAdvice
@@ -73,7 +73,12 @@ def _offer(
         return None
     settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
     before = effective_access.approved(entry, [live] if live else [])
-    requested = _requested_policy(usable, by_default=settings.default_login and not entry.port)
+    access, options = access_merge.merged(usable), [it.options for it in usable]
+    by_default = settings.default_login and not entry.port and not any(it.no_sso for it in options)
+    # Which login methods the claims share is decided later, so `sso` stands for any of them.
+    has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
+    sso = by_default or has_login or access.emails is not None
+    requested = declared(access, sso=sso, blocked=any(it.block_access for it in options))
     # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
     after = requested.filled_from(OPEN)
     if live and live.is_observed and before.private == requested.private:
@@ -100,7 +105,7 @@ def _offer(
         Verdict.MOVED,
     )
     entry_version = entry.serial, entry.since
-    has_sso = access_merge.has_sso([it.options for it in usable])
+    has_sso = access_merge.has_sso(options)
     sources = sorted({it.ingress.about.title for it in usable})
     digest = digest_of(
         *move_identity, change, protections.in_full(requested), has_sso, sources, *entry_version
@@ -108,19 +113,6 @@ def _offer(
     return MoveOffer(
         home, change, digest, digest_of(*move_identity, earlier_change, *entry_version)
     )
-
-
-def _requested_policy(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
-    """Return the access policy that claims ask for, to describe a move of their host.
-
-    `by_default` is `pic:defaultLogin`, which adds a login unless a claim sets `sso` to false.
-    """
-    access, options = access_merge.merged(claims), [claim.options for claim in claims]
-    by_default = by_default and not any(it.no_sso for it in options)
-    # Which login methods the claims share is decided later, so `sso` stands for any of them.
-    has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
-    sso = by_default or has_login or access.emails is not None
-    return declared(access, sso=sso, blocked=any(it.block_access for it in options))
 
 
 def settle(
@@ -198,9 +190,12 @@ class _Settler:
         competing_claims = claimed.claims
         if not competing_claims:
             return claimed
-        trusted_entry = (
-            entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
+        # The live objects count more than the register, so that nobody gains a host by editing an
+        # entry.
+        is_refuted = (
+            entry and entry.namespace not in live_by_namespace and inventory.ours_for(entry.host)
         )
+        trusted_entry = None if is_refuted else entry
         if has_several:
             claimed = _with_one_namespace(claimed, trusted_entry, live_by_namespace, memory)
         live = live_by_namespace.get(claimed.claims[0].ingress.home)
@@ -215,18 +210,6 @@ class _Settler:
             # A login or a block that an owner asks for counts even if that claim has lost.
             return tenancy.closed_by_owners(claimed, competing_claims)
         return claimed
-
-
-def _agrees_with_live(
-    entry: HostEntry, live_by_namespace: Mapping[str, LiveResource], inventory: Inventory
-) -> bool:
-    """Say whether a register entry names a namespace in which its host is live.
-
-    The result is also True if this stack has no live object for the host.
-    """
-    # The live objects count more than the register, so that nobody gains a host by editing an
-    # entry.
-    return entry.namespace in live_by_namespace or not inventory.ours_for(entry.host)
 
 
 def _with_one_namespace(
@@ -251,12 +234,10 @@ def _with_one_namespace(
             # Gateway. So an owner's claim wins, and the live object gives no precedence.
             return _by_precedence(claimed, (), homes_of_owners[0] if homes_of_owners else "", {})
     by_home, live = _by_home(claims), live_by_namespace.get(entry.namespace)
-    offers: list[MoveOffer] = []
+    offers = []
     # Offer moves only while the owner still claims the host. Otherwise the guard holds the move.
     if by_home.pop(entry.namespace, None):
-        offers += filter(
-            None, (_offer(entry, rival_claims, memory, live) for rival_claims in by_home.values())
-        )
+        offers = [it for rivals in by_home.values() if (it := _offer(entry, rivals, memory, live))]
     advice = {it.namespace: it.advice for it in offers}
     # Each move has two valid digests: the present one, and that of releases before 0.3.
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):

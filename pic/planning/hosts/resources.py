@@ -15,7 +15,7 @@ from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.routes import Resolver, Services
-from pic.planning.hosts.rules import HostRules
+from pic.planning.hosts.rules import HostRules, crd_name
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
@@ -41,9 +41,15 @@ def desired(
         names.label_value(request.stack),
         notices,
         snapshot.now,
-        on_cluster=bool(snapshot.cluster_id),
+        crd_name(on_cluster=bool(snapshot.cluster_id)),
     )
-    hosts = [*_hosts(claims, request, merger), *_ports(claims, request, merger)]
+    hosts = list(_hosts(claims, request, merger))
+    if claims.of_ports:
+        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
+
+        # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
+        shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
+        hosts += ports.PortMerger(**shared).ports(claims.of_ports, request.memory)
     collected = _collected(claims, hosts)
     resources = collected.resources
     notices.put(
@@ -99,17 +105,6 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
     yield from map(merger.merged, won)
-
-
-def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[MergedHost]:
-    """Return each claimed TCP or UDP port with its resource, or with the reason why it has none."""
-    if not claims.of_ports:
-        return ()
-    from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
-
-    # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
-    shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
-    return ports.PortMerger(**shared).ports(claims.of_ports, request.memory)
 
 
 def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:

@@ -32,7 +32,6 @@ from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
-from pic.settings.kinds import SERVICE
 from pic.settings.parse import Settings
 
 # The address of a Service is its DNS name, `<service>.<namespace>.svc.<cluster domain>`: the tunnel
@@ -51,9 +50,9 @@ _HTTPS_PORT, _HTTPS_NAME = 443, "https"
 _SCHEMES = {
     **dict.fromkeys(("http", "ws", "kubernetes.io/ws"), "http"),
     **dict.fromkeys(("https", "tls", "ssl", "wss", "kubernetes.io/wss", "grpcs"), "https"),
+    # HTTP/2 without TLS, as gRPC uses it. The field `method` of the CRD has no value for it.
+    **dict.fromkeys(("grpc", "http2", "h2c", "kubernetes.io/h2c"), "h2c"),
 }
-# HTTP/2 without TLS, as gRPC uses it. The field `method` of the CRD has no value for it.
-_H2C = frozenset({"grpc", "http2", "h2c", "kubernetes.io/h2c"})
 
 
 # What decides the scheme of a backend.
@@ -114,7 +113,7 @@ class Resolver:
         if service := self.services.get((namespace, backend.service)):
             return self._of_service(service, backend, scheme)
         # Manifest files may be incomplete, so a Service that they lack may still exist.
-        if not self.absences.tolerates(SERVICE, namespace, backend.service):
+        if not self.absences.tolerates(names.SERVICE, namespace, backend.service):
             raise BackendError(
                 Reason.BACKEND_NOT_FOUND,
                 f"Service {backend.service} does not exist in namespace {namespace}",
@@ -123,7 +122,7 @@ class Resolver:
             backend, namespace, scheme, "the Service is not in the files"
         )
         typo_warning = self.absences.doubt(
-            Reason.BACKEND_NOT_FOUND, SERVICE, namespace, backend.service
+            Reason.BACKEND_NOT_FOUND, names.SERVICE, namespace, backend.service
         )
         return assumed._replace(remark=typo_warning or assumed.remark)
 
@@ -204,16 +203,36 @@ class Resolver:
         """Return the backend at an address and port number, with its scheme and what decided it.
 
         The annotation decides first, then `appProtocol` of the Service's port, then
-        `pic:backendScheme`. A remark is added if the scheme may be wrong.
+        `pic:backendScheme`. A remark is added if the scheme may be wrong. HTTP/2 without TLS raises
+        `BackendError`, unless the target can forward it (`h2c`).
         """
         if annotated_scheme:
             return Resolved(Backend(address, port_number, annotated_scheme))
-        port_scheme, remark = _scheme_of(service, port, h2c=self.h2c)
-        scheme = port_scheme or self.settings.backend_scheme
-        if port_scheme is None and remark is None and scheme == "http":
+        word = port.app_protocol.strip().lower()
+        scheme = _SCHEMES.get(word)
+        if scheme == "h2c" and not self.h2c:
+            raise BackendError(
+                Reason.UNSUPPORTED_PROTOCOL,
+                f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
+                f" {word}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
+                f" annotation {PREFIX}backend-scheme",
+            )
+        if scheme:
+            return Resolved(Backend(address, port_number, scheme), None, BY_PORT)
+        scheme, remark = self.settings.backend_scheme, None
+        if word:
+            # Kubernetes allows any other name here, and it does not say whether TLS is used.
+            message = (
+                f"appProtocol {port.app_protocol[:40]} of port {port.port} of Service {service}"
+                " names neither http nor https, so pic ignores it. Set the annotation"
+                f" {PREFIX}backend-scheme if the port speaks HTTPS"
+            )
+            remark = Problem(Reason.APP_PROTOCOL_IGNORED, message)
+        elif scheme == "http":
             remark = _https_hint(service, port)
-        origin = BY_PORT if port_scheme else wording.setting("backendScheme")
-        return Resolved(Backend(address, port_number, scheme), remark, origin)
+        return Resolved(
+            Backend(address, port_number, scheme), remark, wording.setting("backendScheme")
+        )
 
 
 def _usable(backend: IngressBackend | None) -> ServiceBackend:
@@ -226,15 +245,12 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
             f"the backend is {backend.description}, but must be a Service",
         )
     port = backend.port if isinstance(backend.port, str) else ""
-    is_valid = names.is_label_name(backend.service)
-    if is_valid and (not port or port.isalpha()):
-        return backend  # the usual case, which needs no search for variables
     # A manifest file may still have a template variable, such as `${NAME}`.
     if variable := not_filled_in(backend.service) or not_filled_in(port):
         raise BackendError(Reason.BACKEND_INVALID, f"the backend has a {variable}")
     # Objects in manifest files have not passed the API server, and the name becomes part of a
     # DNS name.
-    if not is_valid:
+    if not names.is_label_name(backend.service):
         raise BackendError(
             Reason.BACKEND_INVALID, f"{backend.service[:80]!r} is not a valid name of a Service"
         )
@@ -255,15 +271,16 @@ def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
 def _find_port(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
     """Return the port of a Service with a number or name and a protocol, or raise an error."""
     # A Service may have one number for several protocols, such as 443 for HTTP/3 over UDP.
-    for port in service.ports:
-        if wanted in (port.port, port.name) and port.protocol == protocol:
+    matching = _matching(service, wanted)
+    for port in matching:
+        if port.protocol == protocol:
             return port
     if wanted is None:
         raise BackendError(
             Reason.BACKEND_INVALID,
             f"the backend must name one port of Service {service.name}, by number or by name",
         )
-    if matching := _matching(service, wanted):
+    if matching:
         protocols = " and ".join(sorted({port.protocol for port in matching}))
         raise BackendError(
             Reason.BACKEND_INVALID,
@@ -294,33 +311,6 @@ def _pod_port(service: Service, port: ServicePort) -> int:
         )
     # In Kubernetes, an absent targetPort means the port of the Service.
     return port.target or port.port
-
-
-def _scheme_of(service: str, port: ServicePort, *, h2c: bool) -> tuple[str | None, Problem | None]:
-    """Return the scheme that a port's `appProtocol` names, and a remark if it is unknown.
-
-    The scheme is None if the value is empty or unknown. HTTP/2 without TLS raises `BackendError`,
-    unless `h2c` says that the target can forward it.
-    """
-    word = port.app_protocol.strip().lower()
-    if word in _H2C:
-        if h2c:
-            return "h2c", None
-        raise BackendError(
-            Reason.UNSUPPORTED_PROTOCOL,
-            f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
-            f" {word}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
-            f" annotation {PREFIX}backend-scheme",
-        )
-    if not word or word in _SCHEMES:
-        return _SCHEMES.get(word), None
-    # Kubernetes allows any other name here, and it does not say whether TLS is used.
-    message = (
-        f"appProtocol {port.app_protocol[:40]} of port {port.port} of Service {service} names"
-        f" neither http nor https, so pic ignores it. Set the annotation {PREFIX}backend-scheme if"
-        " the port speaks HTTPS"
-    )
-    return None, Problem(Reason.APP_PROTOCOL_IGNORED, message)
 
 
 def _https_hint(service: str, port: ServicePort) -> Problem | None:
@@ -573,17 +563,14 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
         by_path: Whether Pangolin is known to route by path, which an operator may ignore.
     """
     backends = [route.target for route in routes.routes]
-    # Only two or more paths can conflict, and the root does not count. Most hosts have fewer.
-    has_several_paths = sum(it.path is not None for it in backends) > 1
-    if has_several_paths:
-        _report_ties(routes)
+    _report_ties(routes)
     if by_path:
         _report_tcp_checks(routes)
         # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
         backends = paths.served(backends)
-    elif has_several_paths:
+    else:
         _report_collisions(routes)
-    return tuple(sorted(backends, key=order) if len(backends) > 1 else backends)
+    return tuple(sorted(backends, key=order))
 
 
 def _report_tcp_checks(routes: Routes) -> None:

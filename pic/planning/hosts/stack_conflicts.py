@@ -10,7 +10,6 @@ from pic.planning.hosts.claims import ClaimedHost
 from pic.planning.hosts.protections import shown
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts
-from pic.planning.ownership.conflicts import Conflict
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import OtherStackEntry
@@ -61,7 +60,9 @@ def remaining(
     return claimed.refusing([it for it in claims if it.ingress.home not in allowed_homes], message)
 
 
-def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
+def conflict_over(
+    host: str, inventory: Inventory, memory: Memory
+) -> conflicts.Conflict[HostEntry] | None:
     """Return which stack keeps a host that this stack and another both expose; else None."""
     other_stacks, own_entry = memory.other_stacks, memory.stored.hosts.get(host)
     if other_stacks is None or own_entry is None or not inventory.ours_for(host):
@@ -94,8 +95,9 @@ def _after_double_creation(
     removed its copy. Without such a conflict, the host is unchanged.
     """
     host = own.host
-    conflict = conflict_over(host, inventory, memory)
-    conflict = conflict or conflicts.recent(own, memory.other_entries(host), memory)
+    conflict = conflict_over(host, inventory, memory) or conflicts.recent(
+        own, memory.other_entries(host), memory
+    )
     if conflict is None:
         return claimed
     if conflict.is_lost:
@@ -107,7 +109,7 @@ def _after_double_creation(
     return claimed
 
 
-def _created_twice(conflict: Conflict[HostEntry]) -> str:
+def _created_twice(conflict: conflicts.Conflict[HostEntry]) -> str:
     """Return the message that two stacks have created one host, and which of them keeps it."""
     own, theirs = conflict.own, conflict.other.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, AccessRule
 from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
@@ -15,7 +14,6 @@ from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
 
 # The options that apply to single paths, each with its annotations.
@@ -34,8 +32,8 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
     """Yield each claim that asks for a protection which the operator lacks, with a message."""
     for claim in claims:
         # Only the Integration API has roles, users, whitelists, rules, passwords and privacy.
-        if not schema.access and claim.options.access.protects:
-            access = claim.options.access
+        access = claim.options.access
+        if not schema.access and access.protects:
             # `PASSING` maps each field of `Access` that restricts visitors to its annotation.
             names = [name for part, name in PASSING.items() if getattr(access, part) is not None]
             yield (
@@ -117,66 +115,62 @@ def _source(resource: Resource, desired: Desired) -> Ref:
     return sources[0] if sources else Ref("Host", "", resource.host)
 
 
-@frozen
-class TargetLimits:
-    """Leaves out what a target cannot do, where that is no protection, and reports it."""
+def applied(
+    claimed: ClaimedHost, schema: Schema, rules: HostRules, notices: NoticeLog
+) -> ClaimedHost:
+    """Return a host whose claims have only the options that the target supports.
 
-    schema: Schema
-    rules: HostRules
-    notices: NoticeLog
-
-    def applied(self, claimed: ClaimedHost) -> ClaimedHost:
-        """Return a host whose claims have only the options that the target supports.
-
-        A private host needs sites that run newt, Pangolin's tunnel client. A claim with other sites
-        gets a problem in place of its tunnel.
-        """
-        is_private = claimed.is_private
-        claims = tuple(self._supported(claim, is_private=is_private) for claim in claimed.claims)
-        if is_private and self.schema.access:
-            claims = tuple(
-                it if self._has_newt_sites(it) else replace(it, tunnel=_NO_NEWT) for it in claims
-            )
-        return replace(claimed, claims=claims)
-
-    def _supported(self, claim: Claim, *, is_private: bool) -> Claim:
-        """Return a claim without the options that the target lacks, and warn of those.
-
-        The options are health checks, rewrites and those that pic passes through to Pangolin. The
-        operator has none of them. With the Integration API (`schema.access`), a private host has
-        none, and a public host lacks only health checks, if its sites do not run newt. A rule
-        that matches less than it seems to gets a warning too.
-        """
-        left_out: list[Option | str] = [*claim.options.access.pass_through]
-        left_out += (it for it in _PATH_OPTIONS if getattr(claim.options, it) is not None)
-        what_lacks_them = "the Pangolin operator"
-        if self.schema.access and is_private:
-            # Leave out only what annotations set. An option that a route's filter or a Gateway
-            # needs must stay, so that the host is refused later (`private.py`).
-            what_lacks_them = "a private host"
-            left_out = [it for it in left_out if _annotations_of(claim, it)]
-        elif self.schema.access:
-            what_lacks_them = "a site that is not of the kind newt"
-            cannot_check_health = "health" in left_out and not self._has_newt_sites(claim)
-            left_out = ["health"] if cannot_check_health else []
-        for message in _gaps(claim.options.access.rules or ()) if self.schema.access else ():
-            self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-        if not left_out:
-            return claim
-        names = ", ".join(name for option in left_out for name in _annotations_of(claim, option))
-        message = (
-            f"{what_lacks_them} does not support {names}, so pic leaves that out for this host"
-        )
-        self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-        return replace(claim, options=_without(claim.options, left_out))
-
-    def _has_newt_sites(self, claim: Claim) -> bool:
-        """Say whether the claim's sites run newt, Pangolin's tunnel client; True if unknown.
-
-        Only newt can run health checks, so `checks_health` gives the answer.
-        """
+    A private host needs sites that run newt, Pangolin's tunnel client. A claim with other sites
+    gets a problem in place of its tunnel.
+    """
+    is_private = claimed.is_private
+    claims = []
+    for claim in claimed.claims:
+        # Only newt can run health checks. Unknown sites count as newt.
         tunnel = claim.tunnel
-        return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
+        has_newt = not isinstance(tunnel, ResolvedTunnel) or rules.checks_health(tunnel.ref)
+        supported = _supported(claim, schema, notices, is_private=is_private, has_newt=has_newt)
+        if is_private and schema.access and not has_newt:
+            supported = replace(supported, tunnel=_NO_NEWT)
+        claims.append(supported)
+    return replace(claimed, claims=tuple(claims))
+
+
+def _supported(
+    claim: Claim, schema: Schema, notices: NoticeLog, *, is_private: bool, has_newt: bool
+) -> Claim:
+    """Return a claim without the options that the target lacks, and warn of those.
+
+    The options are health checks, rewrites and those that pic passes through to Pangolin. The
+    operator has none of them. With the Integration API (`schema.access`), a private host has
+    none, and a public host lacks only health checks, if its sites do not run newt. A rule
+    that matches less than it seems to gets a warning too.
+    """
+    options = claim.options
+    left_out: list[Option | str] = [*options.access.pass_through]
+    left_out += (it for it in _PATH_OPTIONS if getattr(options, it) is not None)
+    what_lacks_them = "the Pangolin operator"
+    if schema.access and is_private:
+        # Leave out only what annotations set. An option that a route's filter or a Gateway
+        # needs must stay, so that the host is refused later (`private.py`).
+        what_lacks_them = "a private host"
+        left_out = [it for it in left_out if _annotations_of(claim, it)]
+    elif schema.access:
+        what_lacks_them = "a site that is not of the kind newt"
+        left_out = ["health"] if "health" in left_out and not has_newt else []
+    for message in _gaps(options.access.rules or ()) if schema.access else ():
+        notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
+    if not left_out:
+        return claim
+    names = ", ".join(name for option in left_out for name in _annotations_of(claim, option))
+    message = f"{what_lacks_them} does not support {names}, so pic leaves that out for this host"
+    notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
+    values = options.access.pass_through.updated(
+        {it: None for it in left_out if isinstance(it, Option)}
+    )
+    unset: dict[str, Any] = {it: None for it in left_out if isinstance(it, str)}
+    options = replace(options, access=replace(options.access, pass_through=values), **unset)
+    return replace(claim, options=options)
 
 
 def _gaps(rules: Sequence[AccessRule]) -> Iterator[str]:
@@ -206,17 +200,3 @@ def _annotations_of(claim: Claim, option: Option | str) -> list[str]:
     names = (option.annotation,) if isinstance(option, Option) else _PATH_OPTIONS[option]
     present = claim.ingress.annotations
     return [name for name in names if f"{PREFIX}{name}" in present]
-
-
-def _without(options: IngressOptions, to_unset: Sequence[Option | str]) -> IngressOptions:
-    """Return a source's options with those in `to_unset` set to None.
-
-    Each item is an `Option` that pic passes through to Pangolin, or else "health" or "rewrite".
-    """
-    pass_through = options.access.pass_through.updated(
-        {it: None for it in to_unset if isinstance(it, Option)}
-    )
-    unset_path_options: dict[str, Any] = {name: None for name in to_unset if isinstance(name, str)}
-    return replace(
-        options, access=replace(options.access, pass_through=pass_through), **unset_path_options
-    )

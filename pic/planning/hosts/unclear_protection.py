@@ -8,10 +8,15 @@ from pic.model.notices import Problem, Reason
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources import annotations
-from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
+from pic.planning.sources.annotations import (
+    MOST_SHOWN,
+    PREFIX,
+    RESTRICTING,
+    asks_for_protection,
+    is_unknown,
+    resembles_protection,
+)
 from pic.planning.sources.foreign import foreign_annotations
-from pic.planning.sources.foreign.table import AnnotationEffect
 from pic.settings.parse import ForeignProtection, Settings
 
 
@@ -47,7 +52,7 @@ def _why_waiting(claim: Claim, settings: Settings) -> str:
     for key, value in sorted(written.items()):
         full_key = f"{PREFIX}{key}"
         # The key is a protection, such as `sso`, but lacks pic's prefix.
-        if key in annotations.RESTRICTING and annotations.asks_for_protection(full_key, value):
+        if key in RESTRICTING and asks_for_protection(full_key, value):
             # If the full key says the same, the protection is in place.
             if (full_key, value) not in written.items():
                 return f"{source} has the annotation {key}. Rename it to {full_key}"
@@ -66,11 +71,9 @@ def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
     If `pic:foreignProtection` is `hold`, every unknown key counts. Otherwise the key must look like
     a protection of another controller, or like a misspelt one of pic.
     """
-    if not annotations.is_unknown(key):
+    if not is_unknown(key):
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
-    resembles_foreign_protection = any(
-        it.effect is AnnotationEffect.PROTECTS for it in foreign_annotations.read({key: value})
-    )
-    return resembles_foreign_protection or annotations.resembles_protection(key, value)
+    foreign_protections = foreign_annotations.protecting_keys({key: value})
+    return bool(foreign_protections) or resembles_protection(key, value)

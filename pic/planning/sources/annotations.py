@@ -146,6 +146,12 @@ class IngressOptions:
 NO_OPTIONS = IngressOptions()
 
 
+def listed(items: Sequence[str], most: int = MOST_KEYS) -> str:
+    """Join the first few keys or other names for a message, and count the rest."""
+    rest = f" and {len(items) - most} more" if len(items) > most else ""
+    return f"{', '.join(items[:most])}{rest}"
+
+
 def switch(values: Mapping[str, str | None], key: str, *, null: Switch = Switch.ABSENT) -> Switch:
     """Read a yes-or-no annotation: true/false/yes/no/on/off/1/0, any case, trimmed.
 

@@ -11,6 +11,7 @@ from pic.core import wording
 from pic.model.files import Change, FilesRead, Unrendered, Urgency, kustomize_command
 from pic.model.names import ASSUMED_SERVICE
 from pic.model.notices import Notice, Problem, Reason, Ref
+from pic.planning.sources.annotations import listed
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.
@@ -23,7 +24,6 @@ _ASSUMPTION_BY_KIND: Mapping[str, str] = {
 # The name in a notice about a class that no Ingress names.
 DEFAULT_CLASS = "(default)"
 _NAMED = 3
-_MOST_NAMED = 10
 _LONGEST = 120
 _RENDERING_HELP = "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
 _VERBS = {
@@ -95,18 +95,15 @@ def _absent_in_words(kind: str, names: Sequence[Ref]) -> str:
         return "the default class is"
     if len(names) == 1:
         return f"1 {kind} that an Ingress needs is"
-    listed = _listed(list(map(str, names)), _NAMED)
-    return f"{len(names)} {kind}s that Ingresses need ({listed}) are"
+    first_few = listed(list(map(str, names)), _NAMED)
+    return f"{len(names)} {kind}s that Ingresses need ({first_few}) are"
 
 
 def notices(files: FilesRead | None) -> Iterator[Notice]:
     """Yield notices on what pic has assumed, left out or not rendered in manifest files."""
     if files is None:
         return
-    if files.assumed:
-        yield _assumed(files.assumed)
-    if files.excluded:
-        yield _excluded(files.excluded)
+    yield from _of_counts(files)
     yield from _skipped(files)
     for it in files.misspelt:
         yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
@@ -126,7 +123,7 @@ def _skipped(files: FilesRead) -> Iterator[Notice]:
             yield Notice(Reason.FILE_SKIPPED, about, f"{it.where}: {it.problem}", urgent=True)
     elif files.skipped:
         first, *others = files.skipped
-        more = f". It also leaves out {_listed([it.where for it in others])}" if others else ""
+        more = f". It also leaves out {listed([it.where for it in others])}" if others else ""
         message = f"pic leaves this out, and the branch does not change it: {first.problem}{more}"
         yield Notice(Reason.FILE_SKIPPED, Ref("File", "", first.where), message)
 
@@ -154,7 +151,7 @@ def _unreviewed(files: FilesRead) -> Iterator[Notice]:
     charts = [it for it in files.unreviewed if it.urgency is Urgency.CHART_VERSION]
     yield from (of_unreviewed(it) for it in files.unreviewed if it not in charts)
     if charts:
-        message = f"the new version of the chart of {_listed([it.about.title for it in charts])}"
+        message = f"the new version of the chart of {listed([it.about.title for it in charts])}"
         yield Notice(Reason.NOT_RENDERED, charts[0].about, f"{message} is not rendered")
     if files.render_failure:
         about = Ref("Flag", "", "--render-command")
@@ -168,7 +165,7 @@ def of_unreviewed(it: Unrendered) -> Notice:
     # The change is unknown if there is no base branch to compare with.
     message = "this source is not rendered, so this report does not show its hosts"
     if it.change is not Change.UNKNOWN:
-        what = _listed([key[:_LONGEST] for key in it.through]) or "it"
+        what = listed([key[:_LONGEST] for key in it.through]) or "it"
         message = (
             f"the branch {_VERBS[it.change]} {what}. This is not rendered, so this report does not"
             " show whether hosts are added, are removed or lose their login"
@@ -184,33 +181,27 @@ def _of_unchanged(files: FilesRead) -> Iterator[Notice]:
     names += [it.title for it in files.transformers]
     if names:
         message = (
-            f"these are not rendered, so hosts may be missing here: {_listed(names)};"
+            f"these are not rendered, so hosts may be missing here: {listed(names)};"
             f" see {wording.command('help', _RENDERING_HELP)}"
         )
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
-def _listed(names: Sequence[str], most: int = _MOST_NAMED) -> str:
-    """Return the first names, joined by commas, and how many more there are."""
-    more = f" and {len(names) - most} more" if len(names) > most else ""
-    return f"{', '.join(names[:most])}{more}"
-
-
-def _assumed(count: int) -> Notice:
-    """Return the notice that some objects in the files have no namespace."""
-    objects = "1 object in the files names" if count == 1 else f"{count} objects in the files name"
-    message = (
-        f"{objects} no namespace, so pic uses this namespace. Pass --namespace NAME, as to"
-        " kubectl, or write metadata.namespace"
-    )
-    return Notice(Reason.NAMESPACE_ASSUMED, Ref("Namespace", "", "default"), message)
-
-
-def _excluded(count: int) -> Notice:
-    """Return the notice that `--exclude` has left files out."""
-    what = "1 file is left out" if count == 1 else f"{count} files are left out"
-    message = f"{what}, so this report does not show what kubectl would apply from there"
-    return Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
+def _of_counts(files: FilesRead) -> Iterator[Notice]:
+    """Yield the notices that objects have no namespace, and that `--exclude` has left files out."""
+    if count := files.assumed:
+        objects = (
+            "1 object in the files names" if count == 1 else f"{count} objects in the files name"
+        )
+        message = (
+            f"{objects} no namespace, so pic uses this namespace. Pass --namespace NAME, as to"
+            " kubectl, or write metadata.namespace"
+        )
+        yield Notice(Reason.NAMESPACE_ASSUMED, Ref("Namespace", "", "default"), message)
+    if count := files.excluded:
+        what = "1 file is left out" if count == 1 else f"{count} files are left out"
+        message = f"{what}, so this report does not show what kubectl would apply from there"
+        yield Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
 
 
 def _not_rendered(files: FilesRead) -> Notice:

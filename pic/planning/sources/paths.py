@@ -119,7 +119,7 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     _check_literal(path)
     syntax = dialect(path, free=is_implementation_specific)
     if kind is PathType.EXACT:
-        return replace(_with_priority(path, "exact", path, exact=True), dialect=syntax)
+        return replace(_with_priority(path, "exact", path), dialect=syntax)
     # The syntax `BELOW` is a path with a final `/*`.
     stem = path.removesuffix(_SLASH_STAR) if syntax is PathSyntax.BELOW else path.rstrip("/")
     match = _with_priority(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
@@ -161,9 +161,7 @@ def shown(path: IngressPath) -> str:
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
-def _with_priority(
-    path: str, match_type: str, bare_path: str, *, exact: bool = False
-) -> PangolinMatch:
+def _with_priority(path: str, match_type: str, bare_path: str) -> PangolinMatch:
     """Return a match whose priority grows with the length of the path.
 
     `path` and `match_type` are what the proxy gets, such as `^/foo(/|$)` and `regex`. The length is
@@ -171,7 +169,7 @@ def _with_priority(
     """
     # As in Kubernetes, the longest path wins, and Exact wins over a Prefix of the same length. The
     # proxy takes priority 100 for "not given", so the priorities of paths begin above it.
-    priority = 102 + 2 * len(bare_path) + exact
+    priority = 102 + 2 * len(bare_path) + (match_type == _EXACT)
     capped = priority > HIGHEST_PRIORITY
     return PangolinMatch(path, match_type, min(priority, HIGHEST_PRIORITY), len(bare_path), capped)
 
@@ -222,14 +220,9 @@ def _check_syntax(expression: str) -> None:
     try:
         re2.compile(expression, options)
     except re2.error as error:
-        problem = f"it is not a valid RE2 regular expression: {_error_text(error)}"
-        raise UnusablePathError(problem) from error
-
-
-def _error_text(error: Exception) -> str:
-    """Return the message of an error of RE2 as text."""
-    reason = error.args[0] if error.args else ""
-    return reason.decode("ascii", "replace") if isinstance(reason, bytes) else str(reason)
+        reason = error.args[0] if error.args else ""
+        text = reason.decode("ascii", "replace") if isinstance(reason, bytes) else reason
+        raise UnusablePathError(f"it is not a valid RE2 regular expression: {text}") from error
 
 
 def _check_text(path: str) -> None:

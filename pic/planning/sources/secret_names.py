@@ -36,12 +36,13 @@ def flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str
     locks = [
         (it, Stamp.of(lock)) for it in plan.resources for lock in it.spec.access.locks.values()
     ]
-    named = {(stamp.namespace, stamp.name) for _, stamp in locks}
+    # The first two fields of a stamp are the Secret's namespace and name.
+    named = {stamp[:2] for _, stamp in locks}
     unused_secrets = {key: it for key, it in files.secrets.items() if key not in named}
     is_complete = not (files.partial or snapshot.cluster_id)
     for resource, stamp in locks:
         why = _why_not_found(stamp, files.secrets, unused_secrets)
-        if not why and is_complete and (stamp.namespace, stamp.name) not in files.secrets:
+        if not why and is_complete and stamp[:2] not in files.secrets:
             why = (
                 f"the files have Secrets, but not {stamp.secret}. Add that Secret, or correct the"
                 " name"

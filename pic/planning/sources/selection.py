@@ -4,7 +4,7 @@ The class decides first: `spec.ingressClassName`, else the legacy annotation. So
 cert-manager and canaries of ingress-nginx repeat the host of another Ingress, so they own none.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from fnmatch import fnmatchcase
 from functools import cache, partial
@@ -18,7 +18,7 @@ from pic.model.ingress import Ingress, IngressClass, IngressPath, Key, ServiceBa
 from pic.model.notices import Ignored, Problem, Reason, Stop
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations
-from pic.planning.sources.annotations import IngressOptions, Switch
+from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX, IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
 from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.look_alikes import is_one_edit
@@ -114,12 +114,12 @@ SOLVER_LABEL = "acme.cert-manager.io/http01-solver"
 SOLVER_SERVICE = "cm-acme-http-solver-"
 CHALLENGE = "/.well-known/acme-challenge/"
 
-DISABLED = Stop(Ignored.DISABLED, f"the annotation {annotations.PREFIX}enabled is false")
+DISABLED = Stop(Ignored.DISABLED, f"the annotation {PREFIX}enabled is false")
 
-_ENABLED = f"{annotations.PREFIX}enabled"
+_ENABLED = f"{PREFIX}enabled"
 _NO_ADDRESS = """'{"status":{"loadBalancer":{"ingress":null}}}'"""
-_TUNNEL = f"{annotations.PREFIX}tunnel-name"
-_PORTS = tuple(f"{annotations.PREFIX}{name}" for name in annotations.PORTS)
+_TUNNEL = f"{PREFIX}tunnel-name"
+_PORTS = tuple(f"{PREFIX}{name}" for name in annotations.PORTS)
 
 
 @frozen
@@ -150,6 +150,11 @@ class Selected:
         return self.options.tunnel or self.class_tunnel
 
     @property
+    def problems(self) -> tuple[Problem, ...]:
+        """What is wrong with the annotations, in their meaning or in their YAML."""
+        return (*self.options.problems, *annotations.yaml_problems(self.ingress))
+
+    @property
     def tunnel_origin(self) -> str:
         """Where the tunnel's name comes from, in words: an annotation, the class, or a setting."""
         return f"annotation {_TUNNEL}" if self.options.tunnel else self.class_origin
@@ -176,10 +181,9 @@ def select(
         absences: Says whether manifest files may lack the default class; None for a cluster.
     """
     # Looking up a missing default class gives a notice, so wait until an Ingress needs it.
-    default_class = cache(partial(_default_class, classes, settings, absences or Absences()))
+    our_class = cache(partial(_our_class, classes, settings, absences or Absences()))
     why_ignored = cache(partial(why_other_class, classes=classes, settings=settings))
     exposed, left_out = [], {}
-    our_class = cache(partial(_our_class, default=default_class, settings=settings))
     options_cache: dict[object, IngressOptions] = {}
     for ingress in (it for it in ingresses if not it.route):
         class_name = our_class(class_of(ingress))
@@ -199,10 +203,9 @@ def select(
             left_out[ingress.key] = Stop(reason, WHY_IGNORED[reason])
             notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
-        stale = _stale_address(ingress, class_name, settings)
-        notices.add(ingress, *options.problems, *annotations.yaml_problems(ingress), *stale)
         tunnel, origin = _class_tunnel(class_name, settings)
         selected = Selected(ingress, options, tunnel, class_name, origin)
+        notices.add(ingress, *selected.problems, *_stale_address(ingress, class_name, settings))
         notices.keep(ingress.key, selected)
         exposed.append(selected)
     return exposed, left_out
@@ -291,42 +294,35 @@ def _misplaced_ports(source: Ingress) -> Iterator[Problem]:
 
 def class_of(ingress: Ingress) -> str:
     """Return the class of an Ingress; an empty string if it has none."""
-    return ingress.class_name or ingress.annotations.get(annotations.LEGACY_CLASS) or ""
+    return ingress.class_name or ingress.annotations.get(LEGACY_CLASS) or ""
 
 
 def class_origin(ingress: Ingress) -> str:
     """Return, for an explanation, which field or annotation gives an Ingress its class."""
     if ingress.class_name:
         return "spec.ingressClassName"
-    annotated = ingress.annotations.get(annotations.LEGACY_CLASS)
-    return f"annotation {annotations.LEGACY_CLASS}" if annotated else "default class"
+    annotated = ingress.annotations.get(LEGACY_CLASS)
+    return f"annotation {LEGACY_CLASS}" if annotated else "default class"
 
 
 def any_ours(ingresses: Iterable[Ingress], classes: Classes, settings: Settings) -> bool:
     """Say whether any source in manifest files is a Service or has a class that pic exposes."""
     # Files may lack the default IngressClass, so its absence proves nothing.
-    default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
+    our_class = cache(partial(_our_class, classes, settings, Absences(FilesRead(partial=True))))
     return any(
-        it.kind == names.SERVICE
-        or _our_class(class_of(it), default, settings)
-        or controller_of(it, settings)
+        it.kind == names.SERVICE or our_class(class_of(it)) or controller_of(it, settings)
         for it in ingresses
     )
 
 
-def _our_class(name: str, default: Callable[[], str], settings: Settings) -> str:
-    """Return an Ingress's class `name` if pic exposes it, else "". No name gives `default()`."""
-    if not name:
-        return default()
-    return name if is_ours(name, settings) else ""
+def _our_class(classes: Classes, settings: Settings, absences: Absences, name: str) -> str:
+    """Return the class of pic for an Ingress that names the class `name`; "" if it is not pic's.
 
-
-def _default_class(classes: Classes, settings: Settings, absences: Absences) -> str:
-    """Return the class of pic that Ingresses without a class get; "" if they are not pic's.
-
-    Such Ingresses count only if `pic:ingressClasses` has the empty name. They get the cluster's
-    default class if that is pic's, or `pangolin` (`OWN_CLASS`) if the default is unknown.
+    Ingresses without a class count only if `pic:ingressClasses` has the empty name. They get the
+    cluster's default class if that is pic's, or `pangolin` (`OWN_CLASS`) if the default is unknown.
     """
+    if name:
+        return name if is_ours(name, settings) else ""
     if "" not in settings.ingress_classes:
         return ""
     # A plan from files need not include the classes. Then the setting alone decides.
@@ -336,7 +332,7 @@ def _default_class(classes: Classes, settings: Settings, absences: Absences) -> 
     if not defaults and absences.tolerates(INGRESS_CLASS, "", DEFAULT_CLASS):
         return OWN_CLASS
     # Several classes may be marked as default. The first by name counts, whatever their order.
-    return next((name for name in defaults if is_ours(name, settings)), "")
+    return next((it for it in defaults if is_ours(it, settings)), "")
 
 
 def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:

@@ -20,8 +20,16 @@ from pic.model.notices import (
 from pic.model.plan import PIHOLE, Snapshot
 from pic.model.unused import Unused
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources import annotations, selection
-from pic.planning.sources.annotations import MOST_SHOWN, PREFIX, Switch
+from pic.planning.sources import selection
+from pic.planning.sources.annotations import (
+    LOOK_ALIKES,
+    MOST_SHOWN,
+    NAMES,
+    PREFIX,
+    Switch,
+    listed,
+    switch,
+)
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import Settings
 
@@ -173,7 +181,7 @@ def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -
         if stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
         typos = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
-        labels = (it for it in source.labels if annotations.LOOK_ALIKES.labelled(it) == "enabled")
+        labels = (it for it in source.labels if LOOK_ALIKES.labelled(it) == "enabled")
         typos += [f"the label {key[:MOST_SHOWN]}" for key in labels]
         if typos:
             message = (
@@ -187,10 +195,10 @@ def _reads_like_opt_in(key: str) -> bool:
     """Say whether an annotation key may be meant as `enabled`."""
     if key == "enabled":
         return True
-    if meant := annotations.LOOK_ALIKES.meant(key):
+    if meant := LOOK_ALIKES.meant(key):
         return meant == "enabled"
     # Any unknown word below the prefix may be meant as one, such as `enable` or `expose`.
-    return key.startswith(PREFIX) and key.removeprefix(PREFIX) not in annotations.NAMES
+    return key.startswith(PREFIX) and key.removeprefix(PREFIX) not in NAMES
 
 
 def rows(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
@@ -230,9 +238,8 @@ def _why_meant_for_pic(unused: Unused, settings: Settings) -> str:
     if kind == GATEWAY and _is_listed(str(unused.about), settings):
         return ""
     if unused.keys:
-        more = f" and {len(unused.keys) - _MOST_KEYS} more" if len(unused.keys) > _MOST_KEYS else ""
-        keys = ", ".join(key[:MOST_SHOWN] for key in unused.keys[:_MOST_KEYS])
-        return f"this object has {keys}{more}"
+        keys = [key[:MOST_SHOWN] for key in unused.keys]
+        return f"this object has {listed(keys, _MOST_KEYS)}"
     if unused.class_name and selection.is_ours(unused.class_name, settings):
         return f"this object has the class {unused.class_name[:MOST_SHOWN]}"
     gateways = (f"{ref.namespace}/{ref.name}" for ref in unused.parents if ref.kind == GATEWAY)
@@ -289,7 +296,7 @@ def _has_pic_annotations(source: Ingress) -> bool:
 
 def _wants_dns_record(source: Ingress) -> bool:
     """Say whether a source asks Pi-hole for DNS records, with `pihole.io/register`."""
-    is_on = annotations.switch(source.annotations, f"{_DNS}register") is Switch.ON
+    is_on = switch(source.annotations, f"{_DNS}register") is Switch.ON
     return is_on and source.kind != SERVICE
 
 

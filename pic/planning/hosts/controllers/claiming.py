@@ -18,7 +18,6 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign.filters import is_applied
 from pic.planning.sources.foreign.foreign_annotations import HTTPS_REDIRECTS
-from pic.planning.sources.selection import Selected
 from pic.settings.field import Tenants
 from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
@@ -74,7 +73,7 @@ class _ControllerIngresses:
         self._middlewares = Middlewares(snapshot.middlewares)
         self._classes = Classes(snapshot)
 
-    def hosts(self, ingress: Ingress, controller: ControllerEntry) -> Iterator[Selected]:
+    def hosts(self, ingress: Ingress, controller: ControllerEntry) -> Iterator[selection.Selected]:
         """Yield a copy of an Ingress for each host, which sends that host to the controller.
 
         A copy has an error for its host if the controller cannot serve as the backend. All problems
@@ -89,17 +88,11 @@ class _ControllerIngresses:
             yield selected
         for host in dict.fromkeys(names.normalised(rule.host) for rule in ingress.rules):
             proxied = proxy_service.with_proxy_backend(selected, host, proxy, self._schema)
-            problem = obstacle or proxied.errors.get(host)
-            errors = {host: replace(problem, host=host)} if problem else {}
-            self._notices.add(
-                ingress,
-                *proxied.options.problems,
-                *annotations.yaml_problems(ingress),
-                *errors.values(),
-            )
-            yield replace(proxied, errors=errors)
+            proxied = proxy_service.with_error(proxied, host, obstacle)
+            self._notices.add(ingress, *proxied.problems, *proxied.errors.values())
+            yield proxied
 
-    def _selected(self, ingress: Ingress, controller: ControllerEntry) -> Selected:
+    def _selected(self, ingress: Ingress, controller: ControllerEntry) -> selection.Selected:
         """Return an Ingress with its options and tunnel, and warn about reserved annotations.
 
         Reserved annotations, such as `subdomain`, could reach another host at the controller, so
@@ -127,7 +120,7 @@ class _ControllerIngresses:
         options = selection.options_of(without_applied, self._settings)
         tunnel = controller.tunnel or self._settings.default_tunnel
         tunnel_setting = wording.setting("controllers" if controller.tunnel else "defaultTunnel")
-        return Selected(
+        return selection.Selected(
             replace(source, controller=class_name), options, tunnel, class_name, tunnel_setting
         )
 

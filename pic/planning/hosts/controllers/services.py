@@ -104,4 +104,4 @@ class ControllerServices:
             f"pic cannot reach the ingress controller {controller.class_name}. {why}. {remedy}"
         )
         is_missing = problem.reason is Reason.BACKEND_NOT_FOUND
-        return Problem(Reason.BACKEND_NOT_FOUND if is_missing else Reason.BACKEND_INVALID, message)
+        return Problem(problem.reason if is_missing else Reason.BACKEND_INVALID, message)

@@ -117,13 +117,15 @@ class Parents:
         partial: bool = False,
         files: FilesRead | None = None,
     ) -> None:
-        self._may_lack_gateways = partial
+        files = files or FilesRead()
+        # `partial` gives another reason than incomplete files why a Gateway may be unread.
+        self._may_lack_gateways = partial or files.partial
         # When a review compares two commits, these objects are only in the other commit. So they
         # are known not to exist.
-        self._absent = files.absent if files else frozenset()
+        self._absent = files.absent
         # The files may lack a route's Namespace. Its labels are then assumed to match, or else the
         # review would drop the host and miss that it loses its login.
-        self.assumes_labels = bool(files and files.compared and files.partial)
+        self.assumes_labels = files.compared and files.partial
         self.assumed: set[Ref] = set()
         self._parents = {
             (it.source.kind, it.source.namespace, it.source.name): it for it in gateways

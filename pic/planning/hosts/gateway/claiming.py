@@ -7,7 +7,7 @@ claims no new host. But it holds its live hosts: only its own spec, or its delet
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cache, cached_property
+from functools import cache
 from itertools import chain, product
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from pic.model.access import DENY, NO_ACCESS, Access, AccessRule
 from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Misplaced, Notice, Problem, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
-from pic.model.plan import LiveResource, Snapshot
+from pic.model.plan import Snapshot
 from pic.model.proxies import FilterKind
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts import access_merge
@@ -34,10 +34,17 @@ from pic.planning.hosts.gateway.attachment import (
 from pic.planning.hosts.gateway.proxied import GatewayBackends
 from pic.planning.hosts.proxies import proxy_service
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources import annotations, selection
+from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import foreign_annotations
-from pic.planning.sources.selection import Selected, options_of
+from pic.planning.sources.selection import (
+    DISABLED,
+    SOLVER_LABEL,
+    WHY_IGNORED,
+    Selected,
+    options_of,
+    opts_out,
+)
 from pic.settings.fields import GatewayTarget
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import ForeignProtection, Settings
@@ -125,8 +132,6 @@ def with_gateway_protections(
                 replace(it, on=parent.about) for it in annotated if not it.key.startswith(PREFIX)
             }
     bypassed |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
-    if not bypassed:
-        return options
     return replace(
         options, foreign_protection=(*options.foreign_protection, *sorted(bypassed, key=str))
     )
@@ -167,10 +172,12 @@ class RouteClaims:
             snapshot.gateways,
             snapshot.namespaces or (),
             reader.settings.gateways,
-            partial=bool(snapshot.files and snapshot.files.partial),
             files=snapshot.files,
         )
         self._backends = GatewayBackends(snapshot)
+        self._behind_gateways = [
+            it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
+        ]
         self._unread_policy_error = direct.unread_policies(snapshot)
         # For each Gateway: the annotations that its routes inherit, and the options they give.
         self._defaults: dict[Key | None, tuple[dict[str, str | None], IngressOptions]] = {
@@ -256,11 +263,12 @@ class RouteClaims:
             listener = next(iter(by_host.values()))[0].listener
             selected = self._as_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
-                self._reader.ignored[route.source.key] = selection.DISABLED
+                self._reader.ignored[route.source.key] = DISABLED
             elif listener.entry.target is GatewayTarget.GATEWAY:
                 for host, attached in by_host.items():
-                    listeners = [it.listener for it in attached]
-                    yield from self._claim(self._through_gateway(selected, host, listeners))
+                    yield from self._through_gateway(
+                        selected, host, [it.listener for it in attached]
+                    )
             else:
                 yield from map(self._with_unread_policy_error, self._claim(selected))
 
@@ -299,7 +307,7 @@ class RouteClaims:
                 selected = self._as_ingress(route, listener, {})
                 for host, gateway in gateways.items():
                     if gateway == listener.gateway.source.owner and covers(pattern, host):
-                        claims = self._claim(self._through_gateway(selected, host, [listener]))
+                        claims = self._through_gateway(selected, host, [listener])
                         yield from (replace(it, by_wildcard=True) for it in claims)
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
@@ -307,8 +315,7 @@ class RouteClaims:
         source = selected.ingress
         # `pic explain` shows this record.
         self._notices.keep(source.key, selected)
-        problems = (*selected.options.problems, *annotations.yaml_problems(source))
-        self._notices.add(source, *problems, *selected.errors.values())
+        self._notices.add(source, *selected.problems, *selected.errors.values())
         for claim in self._reader.of(selected):
             # The `class_name` of a route is its Gateway, as `namespace/name`.
             self._reader.gateways[source.home, claim.host].add(selected.class_name)
@@ -394,8 +401,6 @@ class RouteClaims:
         Pangolin has one set of paths for a host, so it cannot serve different routes at different
         ports. The result is None if one port has all the routes.
         """
-        if len(self._by_host[host]) == 1:
-            return None
         # The names of the routes at each port of each Gateway.
         by_port: dict[str, set[str]] = defaultdict(set)
         for source, (_, listener, _) in self._by_host[host]:
@@ -409,17 +414,16 @@ class RouteClaims:
 
     def _through_gateway(
         self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
-    ) -> Selected:
-        """Return a copy of a route that sends a host to the Service of its Gateway.
+    ) -> Iterator[Claim]:
+        """Yield the claim of a route on a host, with the Service of its Gateway as the backend.
 
-        The copy has an error for the host if the Gateway serves none of the host's routes yet, or
-        if pic cannot use the Service. All routes of the host share that backend, so it is enough
-        that the Gateway accepts one.
+        The claim has an error if the Gateway serves none of the host's routes yet, or if pic cannot
+        use the Service. All routes of the host share that backend, so it is enough that the Gateway
+        accepts one.
         """
         proxied = self._backends.with_backend(selected, host, listeners)
-        gateway = listeners[0].gateway.source.key
-        problem = self._not_served_error(host, gateway) or proxied.errors.get(host)
-        return replace(proxied, errors={host: replace(problem, host=host)} if problem else {})
+        problem = self._not_served_error(host, listeners[0].gateway.source.key)
+        return self._claim(proxy_service.with_error(proxied, host, problem))
 
     def _find_not_served_error(self, host: str, gateway: Key) -> Problem | None:
         """Return why a Gateway serves none of a host's routes yet; None if it serves any."""
@@ -439,9 +443,10 @@ class RouteClaims:
             claimed: The hosts that the route claims where it is attached.
             claimed_by_owners: The hosts that one of their owners claims through a Gateway.
         """
-        attached = [it.host for it in route.attached]
         detached_hostnames = [
-            name for name in route.hostnames if not any(covers(name, it) for it in attached)
+            name
+            for name in route.hostnames
+            if not any(covers(name, it.host) for it in route.attached)
         ]
         # With `by_hostname`, the parent admits the route. That exclusion matters only if a hostname
         # is detached.
@@ -478,7 +483,7 @@ class RouteClaims:
         keys: list[Key | None] = [it.key for it in refusing_gateways]
         for host, gateway in product(kept, keys or [None]):
             source, options, _ = self._inheriting(kept[host], gateway)
-            yield from self._reader.holding(Selected(source, options, "", ""), host, problem)
+            yield from self._reader.holding(source, options, host, problem)
 
     def _may_keep(self, source: Ingress, host: str, claimed_by_owners: Collection[str]) -> bool:
         """Say whether a route that no listener admits may keep a live host behind a Gateway.
@@ -564,13 +569,6 @@ class RouteClaims:
                 # The owner has turned to another Gateway, which does not take the route yet.
                 yield live.host, replace(source, gateway=gateway)
 
-    @cached_property
-    def _behind_gateways(self) -> list[LiveResource]:
-        """The live resources of this stack whose backend is a Gateway."""
-        return [
-            it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
-        ]
-
 
 def _protects(source: Ingress) -> bool:
     """Say whether the annotations of a route or a Gateway ask for any protection."""
@@ -608,10 +606,10 @@ def _ignored(route: _Route) -> Stop | None:
         else:
             message = f"pic reads Gateways and ListenerSets, but not {parents}"
         return Stop(Ignored.OTHER_GATEWAY, message)
-    if selection.opts_out(route.source):
-        return selection.DISABLED
-    if route.source.labels.get(selection.SOLVER_LABEL) == "true":
-        return Stop(Reason.SOLVER_IGNORED, selection.WHY_IGNORED[Reason.SOLVER_IGNORED])
+    if opts_out(route.source):
+        return DISABLED
+    if route.source.labels.get(SOLVER_LABEL) == "true":
+        return Stop(Reason.SOLVER_IGNORED, WHY_IGNORED[Reason.SOLVER_IGNORED])
     return None if route.spec.rules else _ONLY_REDIRECTS
 
 

@@ -1,7 +1,7 @@
 """Checks whether Pangolin can apply the rules of an HTTPRoute itself, for `target: routes`."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core import wording
@@ -10,7 +10,7 @@ from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
-from pic.planning.sources.annotations import PREFIX, IngressOptions
+from pic.planning.sources.annotations import PREFIX, IngressOptions, listed
 from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
 
@@ -44,9 +44,9 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
     if mistakes := [it for rule in route.rules for it in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
-        return unsupported(f"Pangolin does not support {_listed(fields)}")
+        return unsupported(f"Pangolin does not support {listed(fields, _MOST_FIELDS)}")
     if beyond_operator := _beyond_operator(route, snapshot.schema):
-        what = f"the Pangolin operator does not support {_listed(beyond_operator)}"
+        what = f"the Pangolin operator does not support {listed(beyond_operator, _MOST_FIELDS)}"
         return unsupported(what, "use the target pangolin-api")
     # Refuse the route only if Pangolin is known to lack the feature. An offline review has not
     # asked Pangolin, and must still show the host.
@@ -58,7 +58,7 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
     ):
         what = (
             "this version of Pangolin does not support the ResponseHeaderModifier of"
-            f" {_listed(places)}"
+            f" {listed(places, _MOST_FIELDS)}"
         )
         return unsupported(what, "upgrade Pangolin to 1.24 or later")
     return _of_backends(route, namespace, snapshot)
@@ -76,7 +76,7 @@ def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Proble
     if route.tls_policies:
         message = (
             "pic cannot make Pangolin verify the certificate of a backend, as required by"
-            f" {_listed(route.tls_policies)}. To fix this, {_proxy_remedy()}"
+            f" {listed(route.tls_policies, _MOST_FIELDS)}. To fix this, {_proxy_remedy()}"
         )
         return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
@@ -122,7 +122,8 @@ def options(
         problems += _variable_warnings(route)
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = (
-            f"Pangolin does not support {_listed(fields)}, so pic leaves that out for this host"
+            f"Pangolin does not support {listed(fields, _MOST_FIELDS)}, so pic leaves that out for"
+            " this host"
         )
         problems.append(Problem(Reason.TARGET_CANNOT, message))
     return replace(result, problems=tuple(problems))
@@ -175,12 +176,6 @@ def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
             if (path.path, path.kind, path.others) != ("/", PathType.PREFIX, ())
         )
     return fields
-
-
-def _listed(fields: Sequence[str]) -> str:
-    """Join the first few fields for a message, and count the rest."""
-    rest = f" and {len(fields) - _MOST_FIELDS} more" if len(fields) > _MOST_FIELDS else ""
-    return f"{', '.join(fields[:_MOST_FIELDS])}{rest}"
 
 
 def _proxy_remedy() -> str:

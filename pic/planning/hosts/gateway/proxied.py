@@ -38,12 +38,16 @@ class _GatewayPort(NamedTuple):
 
 
 class GatewayBackends:
-    """Chooses the Service, port and scheme by which Pangolin reaches a Gateway."""
+    """Chooses the Service, port and scheme by which Pangolin reaches a Gateway.
+
+    Attributes:
+        ports: The ports of each Service, by its namespace and name.
+    """
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._schema = snapshot.schema
         self._services = GatewayServices(snapshot)
-        self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
+        self.ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
 
     def services(
         self, gateway: Gateway, gateway_settings: GatewayEntry | None
@@ -133,7 +137,7 @@ class GatewayBackends:
         port of this Service to a listener, since pic then cannot tell.
         """
         backend = named_service(listener.entry, listener.gateway.source.namespace)
-        ports = self._ports.get((backend.namespace, backend.service), ())
+        ports = self.ports.get((backend.namespace, backend.service), ())
         named = (it for it in ports if backend.port in (it.port, it.name) and it.protocol == "TCP")
         port = next(named, _unread_port(backend))
         reached = self._services.listener_at(port, listener.gateway, [it.spec for it in listeners])

@@ -36,10 +36,10 @@ class GatewayServices:
 
     def of(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell."""
-        if gateway.source.key not in self._services_by_gateway:
-            found = self._find(gateway) or self._assumed(gateway)
-            self._services_by_gateway[gateway.source.key] = found
-        return self._services_by_gateway[gateway.source.key]
+        key = gateway.source.key
+        if key not in self._services_by_gateway:
+            self._services_by_gateway[key] = self._find(gateway) or self._assumed(gateway)
+        return self._services_by_gateway[key]
 
     def _assumed(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Service that a controller will create, for a review of files alone."""
@@ -91,7 +91,7 @@ class GatewayServices:
         Gateway's address. If several have it, only the labelled ones count, and those must all be
         in one namespace.
         """
-        metadata, trusted = gateway.source, self._trusted_namespaces(gateway)
+        trusted = (gateway.source.namespace, *self._trusted_namespaces(gateway))
         services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
         # `it.gateway` is the value of the Gateway API's label.
         if with_standard_label := [
@@ -100,16 +100,18 @@ class GatewayServices:
             return with_standard_label
         with_address = [it for it in services if _has_address(it, gateway)]
         # Anyone can write a label in a namespace of their own.
-        in_trusted_namespaces = [
-            it for it in services if it.namespace in (metadata.namespace, *trusted)
-        ]
+        in_trusted_namespaces = [it for it in services if it.namespace in trusted]
         labelled = [it for it in in_trusted_namespaces if self._is_labelled(it, gateway)]
         for found in (
             [it for it in labelled if it in with_address],
             [it for it in in_trusted_namespaces if it in with_address],
             labelled,
         ):
-            if serving := [it for it in found if self._has_listener(it, gateway)]:
+            # A Service serves the Gateway if one of its ports forwards to a listener.
+            serving = [
+                it for it in found if any(self.listener_at(port, gateway) for port in it.ports)
+            ]
+            if serving:
                 return serving
         if labelled:
             return labelled
@@ -122,10 +124,6 @@ class GatewayServices:
             if len({it.namespace for it in with_address_and_labels}) == 1
             else ()
         )
-
-    def _has_listener(self, service: Service, gateway: Gateway) -> bool:
-        """Say whether any port of a Service forwards to a listener of a Gateway."""
-        return any(self.listener_at(port, gateway) for port in service.ports)
 
     def _is_traefik(self, gateway: Gateway) -> bool:
         """Say whether a Gateway is Traefik's, by its class's controller or else the class name."""

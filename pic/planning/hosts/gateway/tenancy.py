@@ -6,7 +6,7 @@ its login and its block count. But it neither keeps the host nor inherits it fro
 """
 
 import math
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from pic.core import wording
@@ -44,7 +44,14 @@ def with_tenants(
         claimed = replace(claimed, live=None)
     elif entry and entry.owners:
         guests, approved_owners = asking.difference(entry.owners), {}
-        tenants = set(_remaining_owners(claimed, entry, memory, detached))
+        claiming = {it.ingress.namespace for it in claimed.claims}
+        read = memory.limits.settings.namespaces
+        # An owner also stays while it is detached, or while `pic:namespaces` hides it from pic.
+        tenants = {
+            it
+            for it in entry.owners
+            if it in claiming or (it, claimed.host) in detached or (read and it not in read)
+        }
         # The settings allow any number of moves, so a guest needs no approval.
         if memory.limits.moves == math.inf:
             tenants |= guests
@@ -82,9 +89,7 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
     options = first.options
     if any(it.block_access for it in losing_options):
         options = replace(options, block_access=True)
-    if any(map(_has_login, losing_options)) and not any(
-        _has_login(it.options) for it in claimed.claims
-    ):
+    if any(map(_has_login, losing_options)) and not any(map(_has_login, claimed.options)):
         options = replace(options, sso=True)
     return replace(claimed, claims=(replace(first, options=options), *others))
 
@@ -107,12 +112,12 @@ def _at_one_proxy(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> Cl
     claims, host = claimed.claims, claimed.host
     leading = min(claims, key=lambda it: (not it.is_of(owner_namespaces), it.by_wildcard))
     # `ingress.owner` is the route's Gateway, or the source itself if it goes through none.
-    gateway, services = leading.ingress.owner, _services(leading)
+    gateway, services = leading.ingress.owner.about, _services(leading)
     staying_namespaces = set(owner_namespaces)
     for claim in claims:
-        if claim.ingress.owner.about == gateway.about or services & _services(claim):
+        if claim.ingress.owner.about == gateway or services & _services(claim):
             staying_namespaces.add(claim.ingress.namespace)
-    message = f"{host} belongs to {leading.ingress.about.title}, and leads to {gateway.about.title}"
+    message = f"{host} belongs to {leading.ingress.about.title}, and leads to {gateway.title}"
     losers = [it for it in claims if it.ingress.namespace not in staying_namespaces]
     gateways = frozenset(str(it.ingress.owner.about) for it in losers)
     return replace(claimed.refusing(losers, message), refused_gateways=gateways)
@@ -134,23 +139,6 @@ def _asking_namespaces(claimed: ClaimedHost) -> set[str]:
     if claimed.live is None:
         claims = [it for it in claims if it.ingress.going is None]
     return {it.ingress.namespace for it in claims or claimed.claims}
-
-
-def _remaining_owners(
-    claimed: ClaimedHost, entry: HostEntry, memory: Memory, detached: Collection[Key]
-) -> Iterator[str]:
-    """Yield the namespaces in the register's `entry` that stay owners of a host.
-
-    An owner stays if it still claims the host, or if `pic:namespaces` leaves it out, so that pic
-    cannot tell. It also stays if it is in `detached`, which has the namespace and host of each
-    route that no listener admits now.
-    """
-    claiming = {it.ingress.namespace for it in claimed.claims}
-    read_namespaces = memory.limits.settings.namespaces
-    for owner in entry.owners:
-        is_unread = bool(read_namespaces) and owner not in read_namespaces
-        if owner in claiming or is_unread or (owner, claimed.host) in detached:
-            yield owner
 
 
 def _approved_owners(

@@ -6,9 +6,8 @@ from dataclasses import replace
 from pic.model import names
 from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
-from pic.planning.hosts.proxies import middlewares
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import Middlewares
+from pic.planning.hosts.proxies.middlewares import Middlewares, full_name, normalised
 from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
@@ -71,7 +70,7 @@ class Filters:
         for rule in self._with_nested(route.rule):
             for extension in rule.extensions:
                 if extension.kind == MIDDLEWARE:
-                    yield middlewares.full_name(extension)
+                    yield full_name(extension)
         if route.about.kind != names.INGRESS:
             return
         yield from of_traefik(route.annotations, "router.middlewares")
@@ -136,7 +135,7 @@ class Filters:
         Any other extension is an unknown filter, except Envoy Gateway's harmless HTTPRouteFilter.
         """
         if reference.kind == MIDDLEWARE and reference.group.startswith(TRAEFIK):
-            yield from self.middlewares.filters([middlewares.full_name(reference)])
+            yield from self.middlewares.filters([full_name(reference)])
         elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
             yield Filter.unread(_title(reference))
 
@@ -214,7 +213,7 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
         return False
     # The two names are equal for a Middleware or another object, and differ for an annotation.
     if trusted_name(found) == found.name:
-        return found.name in map(middlewares.normalised, proxy.trusted)
+        return found.name in map(normalised, proxy.trusted)
     for item in proxy.trusted:
         key, _, value = item.partition("=")
         if key == found.name and values.content(value) == found.content:

@@ -6,7 +6,7 @@ from functools import cache
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.ingress import Gateway, Owner, ParentRef, services_at
+from pic.model.ingress import Owner, ParentRef, services_at
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.hosts.controllers.services import ControllerServices
@@ -60,7 +60,7 @@ class Proxy:
     @property
     def setting(self) -> str:
         """The name of the setting that configures the proxy."""
-        return wording.setting("controllers") if self.classes else wording.setting("gateways")
+        return wording.setting("controllers" if self.classes else "gateways")
 
 
 class ProxyIndex:
@@ -73,10 +73,10 @@ class ProxyIndex:
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._settings, self._classes = settings, Classes(snapshot)
         self._controllers = ControllerServices(snapshot, settings)
-        self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
         # Those with a parent are ListenerSets, which have no Service of their own.
         self._gateways = {it.source.about: it for it in snapshot.gateways if not it.parent}
         backends = GatewayBackends(snapshot)
+        self._ports = backends.ports
         self.services: dict[Ref, set[tuple[str, str]]] = {}
         for name, gateway in self._gateways.items():
             found = backends.services(gateway, self._gateway_settings(name))
@@ -124,7 +124,11 @@ class ProxyIndex:
             if it.class_name in classes:
                 trusted += it.trusted
         software = [self._classes.of_ingress(it) for it in classes]
-        software += [self._software(self._gateways.get(it)) for it in gateways]
+        # The program of a Gateway that pic has not read is unknown.
+        software += [
+            self._classes.of_gateway(it.source.class_name) if it else Software("", names.HTTP_ROUTE)
+            for it in map(self._gateways.get, gateways)
+        ]
         return Proxy(
             f"{address}:{port}",
             scheme,
@@ -143,12 +147,6 @@ class ProxyIndex:
             named = named_service(it, namespace)
             if it.service and (named.namespace, named.service) == service:
                 yield Ref(names.GATEWAY, namespace, name)
-
-    def _software(self, gateway: Gateway | None) -> Software:
-        """Return the program that serves a Gateway; an unknown one without a class for None."""
-        if gateway is None:
-            return Software("", names.HTTP_ROUTE)
-        return self._classes.of_gateway(gateway.source.class_name)
 
     def _gateway_settings(self, gateway: Ref) -> GatewayEntry | None:
         """Return a Gateway's settings in `pic:gateways`; None unless they say `target: gateway`."""

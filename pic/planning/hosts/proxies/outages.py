@@ -21,7 +21,7 @@ class Outages:
 
     def __init__(self, snapshot: Snapshot, settings: Settings, filters: Filters) -> None:
         self._filters, self._middlewares = filters, filters.middlewares
-        self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
+        self._services = snapshot.services_by_key()
         # Manifest files may be only a part of what the cluster has.
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
@@ -64,9 +64,10 @@ class Outages:
                 continue
             if Ref(names.SERVICE, backend.namespace, backend.name) in self._absent:
                 return True
-            ports = self._ports.get((backend.namespace, backend.name))
-            if ports is None and self._has_all_services:
+            service = self._services.get((backend.namespace, backend.name))
+            if service is None and self._has_all_services:
                 return True
+            ports = service.ports if service else ()
             if ports and route.port and all(route.port not in (it.name, it.port) for it in ports):
                 return True
         return False

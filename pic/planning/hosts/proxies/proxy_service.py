@@ -84,6 +84,12 @@ def with_proxy_backend(
     return replace(selected, ingress=source, options=options, errors=errors)
 
 
+def with_error(proxied: Selected, host: str, obstacle: Problem | None) -> Selected:
+    """Return a source behind a proxy whose error names its host. `obstacle` replaces that error."""
+    problem = obstacle or proxied.errors.get(host)
+    return replace(proxied, errors={host: replace(problem, host=host)} if problem else {})
+
+
 def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService) -> IngressOptions:
     """Return the options with a TCP health check in place of an HTTP check of the proxy.
 

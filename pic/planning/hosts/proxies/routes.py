@@ -289,8 +289,7 @@ def _of_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute
     namespace, it assumes that the namespace's labels satisfy every selector.
     """
     # `partial` means that there may be Gateways that pic has not read.
-    partial = bool(snapshot.files and snapshot.files.partial)
-    partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
+    partial = any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
     namespaces, files = snapshot.namespaces or (), snapshot.files
     read_namespaces = {it.name for it in namespaces}
     with_selectors = Parents(

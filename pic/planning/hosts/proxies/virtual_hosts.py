@@ -13,8 +13,8 @@ from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
-from pic.planning.hosts.proxies import assignment, strangers
-from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy
+from pic.planning.hosts.proxies import strangers
+from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own
 from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
 from pic.planning.hosts.proxies.outages import Outages
@@ -180,8 +180,11 @@ class VirtualHost:
 
     def of_kind(self, kind: FilterKind) -> list[RouteFilter]:
         """Return the filters of a kind that surely apply, and that the settings do not trust."""
-        counting = (it for it in self.filters if not it.doubt and not it.is_trusted)
-        return [it for it in counting if it.filter.kind is kind]
+        return [
+            it
+            for it in self.filters
+            if it.filter.kind is kind and not it.doubt and not it.is_trusted
+        ]
 
     def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of a kind at paths where Pangolin's policy lets strangers in."""
@@ -255,9 +258,7 @@ class VirtualHosts:
         former = [
             replace(it, class_name=proxy.classes[0], software=proxy.software[0])
             for it in self._routes.at(virtual_host.host)
-            if it.about.kind == INGRESS
-            and it.about in ingresses
-            and not assignment.is_own(it, proxy)
+            if it.about.kind == INGRESS and it.about in ingresses and not is_own(it, proxy)
         ]
         return replace(
             virtual_host, filters=[*virtual_host.filters, *self._route_filters(former, proxy)]
@@ -281,8 +282,7 @@ class VirtualHosts:
             served,
             [
                 *self._route_filters(served_routes, proxy),
-                *self._lists_elsewhere(unserved_routes, proxy),
-                *self._ignored_lists(served_routes, proxy),
+                *self._doubtful_lists(served_routes, unserved_routes, proxy),
                 *self._unread_policies(host, routes, proxy),
             ],
             outages={it.about: why for it in routes if (why := self._outage_of(it, proxy))},
@@ -333,10 +333,7 @@ class VirtualHosts:
 
     def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
         """Say whether a proxy surely serves a route, and the route matches every request."""
-        if (
-            not assignment.is_own(route, proxy)
-            or self._served_by(route, proxy) is not ServedBy.THIS_PROXY
-        ):
+        if not is_own(route, proxy) or self._served_by(route, proxy) is not ServedBy.THIS_PROXY:
             return False
         # Traefik drops the route if a Middleware that pic cannot read does not exist.
         has_unread = any(it.is_unread for it in self._filters_of(route, proxy))
@@ -394,26 +391,19 @@ class VirtualHosts:
             route = ProxyRoute(routes[0].about, host, rule, routes[0].software)
             yield RouteFilter(route, found, rule.paths, is_trusted=is_trusted(found, proxy))
 
-    def _lists_elsewhere(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
-        """Yield the address lists of the routes that another proxy probably serves.
-
-        This proxy may serve those routes after all, so each list comes with a `doubt`: it needs an
-        approval, but does not close the host.
-        """
+    def _doubtful_lists(
+        self, served: Iterable[ProxyRoute], unserved: Iterable[ProxyRoute], proxy: Proxy
+    ) -> Iterator[RouteFilter]:
+        """Yield the address lists that may not apply. They need an approval, but close no host."""
+        # Another proxy probably serves these routes, but this one may do so after all.
         doubtful = [
-            it for it in routes if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
+            it for it in unserved if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
         ]
         for route_filter in self._route_filters(doubtful, proxy):
             if route_filter.filter.kind is FilterKind.ADDRESS_LIST:
                 yield replace(route_filter, doubt=_SERVED_ELSEWHERE_DOUBT)
-
-    def _ignored_lists(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
-        """Yield the address lists that Ingresses ask for with another proxy's annotations.
-
-        This proxy ignores them, although the author wanted a protection. Such a list needs an
-        approval, but does not close the host.
-        """
-        for route in routes:
+        # This proxy ignores another one's annotations, although the author wanted a protection.
+        for route in served:
             for it in asked_lists(route):
                 if it not in self._filters_of(route, proxy):
                     yield RouteFilter(route, it, route.rule.paths, _OTHER_PROXY_DOUBT)
@@ -438,7 +428,7 @@ class VirtualHosts:
         sure = []
         for route in with_login:
             # Do not rely on a default backend, or on a route that names another class or Gateway.
-            if route.is_default or (route.source and not assignment.is_own(route, proxy)):
+            if route.is_default or (route.source and not is_own(route, proxy)):
                 continue
             if not any(_may_replace(it, route) for it in without_login):
                 sure.append(route)

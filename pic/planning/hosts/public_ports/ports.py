@@ -13,7 +13,7 @@ from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
-from pic.model.notices import MOST_HOSTS, Problem, Reason, Ref
+from pic.model.notices import MOST_HOSTS, Problem, Reason
 from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.planning.desired import RefusedClaim
@@ -21,15 +21,13 @@ from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader, MergedHos
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.public_ports import port_lists
-from pic.planning.hosts.public_ports.port_lists import PortEntry
 from pic.planning.hosts.routes import BackendError, Route, Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
-from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch, listed
 from pic.planning.sources.foreign import foreign_annotations
-from pic.planning.sources.selection import Selected
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 
@@ -72,7 +70,7 @@ class PortClaims:
             closed = ((service.namespace, host) for host in self._live_ports(service))
             self.reader.closed_ports.update(closed)
             return
-        selected = Selected(
+        selected = selection.Selected(
             service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
         )
         self.notices.keep(service.key, selected)
@@ -87,13 +85,11 @@ class PortClaims:
             return
         listed_ports = port_lists.read(service.annotations)
         list_problems = filter(None, (port.problem for port in listed_ports))
-        self.notices.add(
-            service, *options.problems, *annotations.yaml_problems(service), *list_problems
-        )
+        self.notices.add(service, *selected.problems, *list_problems)
         yield from (self._claim(selected, port) for port in listed_ports if port.host)
         yield from self._kept_for_broken_items(service, [it for it in listed_ports if not it.host])
 
-    def _claim(self, selected: Selected, port: PortEntry) -> Claim:
+    def _claim(self, selected: selection.Selected, port: port_lists.PortEntry) -> Claim:
         """Return the claim of a Service on one public port."""
         service, options = selected.ingress, selected.options
         tunnel = self.reader.rules.find(selected.tunnel, service.namespace)
@@ -112,7 +108,7 @@ class PortClaims:
         )
 
     def _kept_for_broken_items(
-        self, service: Ingress, broken_items: Sequence[PortEntry]
+        self, service: Ingress, broken_items: Sequence[port_lists.PortEntry]
     ) -> Iterator[Claim]:
         """Yield a claim with an error for each live port that a broken item of a list may mean.
 
@@ -122,9 +118,9 @@ class PortClaims:
         """
         # Reversed, so that the first problem of each protocol wins.
         problems = {it.protocol: it.problem for it in reversed(broken_items) if it.problem}
-        listed = set(service.hosts) if problems else set()
+        named = set(service.hosts) if problems else set()
         unlisted = (
-            it for it in self.reader.inventory.owned_by(service.key) if it.host not in listed
+            it for it in self.reader.inventory.owned_by(service.key) if it.host not in named
         )
         problem_by_port = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, error=why) for host, why in problem_by_port.items() if why)
@@ -136,11 +132,11 @@ class PortClaims:
         return [live.host for live in self.reader.inventory.owned_by(service.key)]
 
     def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
-        """Yield the claims that `pic:portPolicy` allows, and note the others as refused.
+        """Yield the claims of one Service that `pic:portPolicy` allows, and refuse the others.
 
-        A Service gets one notice for all its refused ports.
+        The Service gets one notice for all its refused ports.
         """
-        refused: dict[Ref, dict[str, Claim]] = {}
+        refused: dict[str, Claim] = {}
         for claim in claims:
             if claim.port and allows(
                 self.settings.port_policy, claim.ingress.namespace, claim.port
@@ -149,23 +145,21 @@ class PortClaims:
                 self.notices.keep(claim.ingress.key, claim)
                 yield claim
             else:
-                refused.setdefault(claim.ingress.about, {})[claim.host] = claim
-        for by_port in refused.values():
-            ports = list(by_port)
-            service = by_port[ports[0]].ingress
+                refused[claim.host] = claim
+        if ports := list(refused):
+            service = refused[ports[0]].ingress
             self.notices.add(service, self._not_allowed(ports, service.namespace))
             for host in self._reported_ports(ports, service):
-                self.notices.keep(service.key, by_port[host])
+                self.notices.keep(service.key, refused[host])
                 problem = self._not_allowed([host], service.namespace)
                 self.reader.refused.append(RefusedClaim(service, host, problem))
 
     def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
         """Return the problem of ports that `pic:portPolicy` does not allow in a namespace."""
-        more = f" and {len(ports) - MOST_HOSTS} more" if len(ports) > MOST_HOSTS else ""
         verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
         allowed = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
-            f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace},"
+            f"{listed(ports, MOST_HOSTS)} {verb} not allowed in namespace {namespace},"
             f" where {wording.setting('portPolicy')} allows {allowed}. A port has no login, so the"
             f" platform team has to list {them}"
         )
@@ -241,8 +235,9 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     # A port supports `sso: "false"`, which says that everyone may connect.
     is_public = annotations.switch(annotated, f"{PREFIX}sso") is Switch.OFF
     usable = (*_PORT_ANNOTATIONS, "sso") if is_public else _PORT_ANNOTATIONS
-    only_for_hosts = (name for name in annotations.NAMES if name not in usable)
-    unsupported = [name for name in only_for_hosts if f"{PREFIX}{name}" in annotated]
+    unsupported = [
+        it for it in annotations.NAMES if it not in usable and f"{PREFIX}{it}" in annotated
+    ]
     supported = {
         key: it for key, it in annotated.items() if key.removeprefix(PREFIX) not in unsupported
     }
@@ -279,11 +274,11 @@ def _protection_refusal(service: Ingress) -> Problem | None:
         and annotations.LOOK_ALIKES.labelled(key) != "enabled"
     ]
     # Of the keys that lack pic's prefix, only `sso` and `block-access` count.
-    unprefixed = sorted(annotations.PROTECTING & service.annotations.keys())
     keys += (
-        it
-        for it in unprefixed
-        if annotations.asks_for_protection(f"{PREFIX}{it}", service.annotations[it])
+        key
+        for key, value in sorted(service.annotations.items())
+        if key in annotations.PROTECTING
+        and annotations.asks_for_protection(f"{PREFIX}{key}", value)
     )
     if not keys:
         return None

@@ -8,7 +8,6 @@ from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Ref
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import foreign_annotations
-from pic.planning.sources.foreign.table import AnnotationEffect
 
 _KeysByService = Mapping[tuple[str, str], Collection[str]]
 
@@ -22,7 +21,7 @@ def with_protections(snapshot: Snapshot) -> Snapshot:
     keys_by_service = {
         (service.namespace, service.name): keys
         for service in snapshot.services or ()
-        if service.foreign and (keys := _protecting(dict(service.foreign)))
+        if service.foreign and (keys := foreign_annotations.protecting_keys(dict(service.foreign)))
     }
     if not keys_by_service:
         return snapshot
@@ -37,15 +36,6 @@ def with_protections(snapshot: Snapshot) -> Snapshot:
         for it in snapshot.ingresses
     )
     return replace(snapshot, ingresses=tuple(sources))
-
-
-def _protecting(annotations: Mapping[str, str]) -> list[str]:
-    """Return the keys of the foreign annotations that restrict access."""
-    return [
-        it.key
-        for it in foreign_annotations.read(annotations)
-        if it.effect is AnnotationEffect.PROTECTS
-    ]
 
 
 def at_backends(source: Ingress, keys_by_service: _KeysByService) -> Iterator[Misplaced]:

@@ -16,7 +16,14 @@ from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.ports import Port
-from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
+from pic.planning.sources.annotations import (
+    FALSE,
+    LOOK_ALIKES,
+    MOST_KEYS,
+    PREFIX,
+    IngressOptions,
+    listed,
+)
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 
@@ -121,6 +128,11 @@ def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]
         for key in sorted(annotations)
         if (match := find(key))
     )
+
+
+def protecting_keys(annotations: Mapping[str, str | None]) -> list[str]:
+    """Return the keys of the foreign annotations that restrict access."""
+    return [it.key for it in read(annotations) if it.effect is AnnotationEffect.PROTECTS]
 
 
 def kept(key: str, value: object) -> str | None:
@@ -292,12 +304,9 @@ def _guessed(key: str) -> _Match | None:
     prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
     if controller is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(name):
-        restricts = balancers.restricts(f"{prefix}/{name}")
-        return (
-            (balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED))
-            if restricts
-            else None
-        )
+        if balancers.restricts(f"{prefix}/{name}"):
+            return balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED)
+        return None
     protects = _PROTECTING_WORDS.search(name) or (
         is_for_pangolin and _PANGOLIN_ACCESS_WORDS.search(name)
     )
@@ -331,7 +340,6 @@ def _rows_with_each_prefix(controller: Controller) -> Iterator[AnnotationRow]:
             yield from (replace(row, key=f"{prefix}{name}") for prefix in others)
 
 
-MOST_KEYS = 10
 _SSO = f"{PREFIX}sso"
 FOR_PORTS = (
     f"pic cannot limit who connects to a port. Take the port off the list, or set {_SSO} to false"
@@ -451,16 +459,16 @@ def unprotected(
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
     """
     keys = list(map(str, options.foreign_protection))
-    lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
+    lost = f"{listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
     # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
     # advice is to remove them.
     with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
     if Port.named(host):
         effect = "is not opened" if hold else "is open to everyone"
-        remove = f"To fix this, remove {_listed(with_our_prefix)} if everyone may connect"
+        remove = f"To fix this, remove {listed(with_our_prefix)} if everyone may connect"
         remedy = remove if with_our_prefix else FOR_PORTS
         return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
-    how_to_be_public = f"remove {_listed(with_our_prefix)}" if with_our_prefix else "to false"
+    how_to_be_public = f"remove {listed(with_our_prefix)}" if with_our_prefix else "to false"
     effect = "is public"
     if hold:
         effect = "keeps its present paths and backends" if is_live else "is not exposed"
@@ -506,9 +514,3 @@ def _consequence(found: ForeignAnnotation) -> str:
     # wrong here, since pic's own annotations or the settings have already overruled the protection.
     protects = found.effect is AnnotationEffect.PROTECTS
     return "its protection does not apply" if protects else found.row.here_in_text
-
-
-def _listed(keys: Sequence[str]) -> str:
-    """Join the first few keys for a message, and count the rest."""
-    rest = f" and {len(keys) - MOST_KEYS} more" if len(keys) > MOST_KEYS else ""
-    return f"{', '.join(keys[:MOST_KEYS])}{rest}"
