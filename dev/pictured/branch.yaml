@@ -1,4 +1,4 @@
-# The pull request in the pictures. It drops a login, adds two hosts and changes a path.
+# The pull request in the pictures. It drops a login, adds a host and changes a path.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -43,14 +43,27 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: grafana
-  namespace: tools
-  annotations:
-    nginx.ingress.kubernetes.io/auth-url: "https://auth.example.com/check"
+  name: blog
+  namespace: apps
 spec:
   ingressClassName: pangolin
   rules:
-    - host: grafana.example.com
+    - host: blog.example.com
       http:
         paths:
-          - {path: /, pathType: Prefix, backend: {service: {name: grafana, port: {number: 3000}}}}
+          - {path: /, pathType: Prefix, backend: {service: {name: blog, port: {number: 80}}}}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: git
+  namespace: tools
+  annotations:
+    pangolin.ingress.k8s.io/sso: "true"
+spec:
+  ingressClassName: pangolin
+  rules:
+    - host: git.example.com
+      http:
+        paths:
+          - {path: /, pathType: Prefix, backend: {service: {name: gitea, port: {number: 3000}}}}
