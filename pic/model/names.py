@@ -204,7 +204,9 @@ def public(text: str) -> str:
         UnusableHostError: The text is not a host name, or a single label.
     """
     if text.startswith("*."):
-        raise UnusableHostError("wildcards are not supported, because they need Pangolin's licence")
+        raise UnusableHostError(
+            "wildcards are not supported, because they need Pangolin's licence. Name each host"
+        )
     host = normalise(text)
     if "." not in host:
         raise UnusableHostError("a public host needs a domain, and this name has no dot")

@@ -483,10 +483,10 @@ class Reason(StrEnum):
         "ObjectIgnored",
         "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways,"
         " but pic does not use it. The notice is a warning if pic takes no hosts from that kind,"
-        " such as an IngressRoute or a TLSRoute, or if the class looks misspelt."
+        " such as an IngressRoute or a TLSRoute, or if the class is missing or looks misspelt."
         " It is only a remark if the object may be meant"
         " for another stack, such as an Ingress of another class.",
-        "Give an Ingress a class of pic:ingressClasses, and a route a Gateway of pic:gateways. For"
+        "Give an Ingress a class of pic, and attach a route to one of pic's Gateways. For"
         " another kind, write an Ingress or an HTTPRoute, and move the annotations there. For a"
         " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"
         " annotations, or set the annotation pangolin.ingress.k8s.io/enabled to false.",

@@ -116,7 +116,8 @@ class Resolver:
         if not self.absences.tolerates(names.SERVICE, namespace, backend.service):
             raise BackendError(
                 Reason.BACKEND_NOT_FOUND,
-                f"Service {backend.service} does not exist in namespace {namespace}",
+                f"Service {backend.service} does not exist in namespace {namespace}: create it, or"
+                " correct the name",
             )
         assumed = self._of_unread_service(
             backend, namespace, scheme, "the Service is not in the files"
@@ -290,7 +291,8 @@ def _find_port(service: Service, wanted: int | str | None, protocol: str) -> Ser
     ports = ", ".join(map(_shown, service.ports)) or "none"
     raise BackendError(
         Reason.BACKEND_INVALID,
-        f"Service {service.name} has no port {wanted!r}. Its ports are: {ports}",
+        f"Service {service.name} has no port {wanted!r}: add it, or use another. Its ports are:"
+        f" {ports}",
     )
 
 

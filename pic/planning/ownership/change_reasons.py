@@ -7,6 +7,7 @@ ignored, does not get the host, or no longer asks for it.
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import compress
 
 from pic.core import wording
 from pic.model import names, serialise
@@ -221,8 +222,9 @@ def dropped(
     """Return a sentence such as "Ingress shop/web no longer has the annotation ...".
 
     The result is empty unless the host has a single Ingress, which surely had the annotations
-    `lost_names`. A protection can have other causes: a route inherits it, roles, users and
-    `pic:defaultLogin` imply a login, and someone may have set a block by hand.
+    `lost_names`. A protection can have other causes: a route inherits it, `pic:defaultLogin`
+    implies a login, and someone may have set a block by hand. Roles and users imply a login too, so
+    their annotations are named in place of `sso`.
     """
     owner, *others = resource.owners or (None,)
     # The source must be the same as in the entry. `owner.entry` is a name like `Ingress/web`.
@@ -233,16 +235,18 @@ def dropped(
         # login may never have had an annotation.
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
-    is_implied = (
-        entry.login_by_default or access.roles or access.users or access.pass_through.provider
-    )
-    # The entry proves that a lock had an annotation. For a block or an implied login it does not.
-    is_unproven = BLOCK in lost_names or (SSO in lost_names and (is_implied or not entry.sso))
-    if ingress is None or ingress.route or is_unproven:
+    if ingress is None or ingress.route or BLOCK in lost_names:
         return ""
+    is_implied = entry.login_by_default or access.pass_through.provider or not entry.sso
+    if SSO in lost_names and is_implied:
+        return ""
+    if any(f"{annotations.PREFIX}{it}" in ingress.annotations for it in lost_names):
+        return ""
+    # The entry proves that a lock, a role or a user had an annotation.
+    members = list(compress(annotations.MEMBERS, (access.roles, access.users)))
+    if SSO in lost_names and members:
+        lost_names = [*members, *(it for it in lost_names if it != SSO)]
     keys = [f"{annotations.PREFIX}{it}" for it in lost_names]
-    if any(key in ingress.annotations for key in keys):
-        return ""
     noun = "annotation" if len(lost_names) == 1 else "annotations"
     return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
 

@@ -115,7 +115,9 @@ def _of_ignored(
             message = (
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
             )
-            yield Notice(Reason.OBJECT_IGNORED, source.about, message)
+            # A forgotten class is far more likely than another stack for the default class.
+            is_urgent = stop.reason is Ignored.NO_CLASS
+            yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=is_urgent)
 
 
 def way_to_expose(source: Ingress, settings: Settings) -> str:

@@ -168,6 +168,11 @@ class OperatorRules(HostRules):
             remedy = f"create it, correct the name, or set {wording.setting('tunnelNamespace')}"
             if not wording.is_component():
                 remedy += f" with {wording.command('init')}"
+            if self._settings.pangolin_org:
+                remedy = (
+                    f"to use Pangolin's Integration API, set {wording.setting('targets')} to"
+                    f" pangolin-api. For an operator, {remedy}"
+                )
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND, f"PangolinTunnel {name} does not exist in {where}: {remedy}"
         )

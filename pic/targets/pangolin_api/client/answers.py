@@ -123,8 +123,8 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
     if _lacks_route(answer):
         return NoRouteError(
             f"this server does not know {request} (404, not JSON). Check that"
-            f" {wording.setting('pangolinUrl')} is the URL of the Integration API, and check the"
-            " version of Pangolin",
+            f" {wording.setting('pangolinUrl')} is the URL of the Integration API and not that of"
+            " the dashboard, and check the version of Pangolin",
             kind=FailureClass.INVALID,
         )
     message = message_of(answer)
