@@ -65,7 +65,7 @@ class Demo(Steps):
         """Remove the hosts, and declare them again as objects for an operator."""
         say("", "━━ For a cluster with a Pangolin operator, pic writes PangolinResources instead")
         self.run("pulumi", "destroy", "--stack", "demo", "--run-program", "--yes")
-        # An operator's objects have a login, but no roles.
+        say("", "These objects know no roles, so admin gets the login for administrators.")
         sso = "pangolin.ingress.k8s.io/sso=true"
         self.kubectl("--namespace", "apps", "annotate", "ingress", "admin", f"{ROLES}-", sso)
         self.report_ready("pic", "example.com")

@@ -33,14 +33,14 @@ APP, SHOP, OLD, TEAM = (f"{name}.example.com" for name in ("app", "shop", "old",
 QUESTIONS = dict(re.findall(r"^\| (.+\?) \| `(pic .+)` \|$", PAGE, re.MULTILINE))
 # The facts of the lines that answer each question, in the order of the page.
 ANSWERS = (
-    ("MisspeltClass", "pangolim"),
+    ("ObjectIgnored", "pangolim"),
     ("alice", "0123456789ab", "https://ci/1"),
     (TEAM, "public", f"team/pic-{TEAM}"),
     (APP, "exposed", "public"),
     ("prod/web",),
     (OLD, "prod/web"),
     ("pic up --stack prod --acknowledge ",),
-    ("MisspeltClass",),
+    ("ObjectIgnored",),
     ("team/near",),
     ("new.example.com", "prod/"),
     (APP, "prod/pic-app"),

@@ -17,7 +17,7 @@ from pic.report.event_texts import EventText
 from pic.run import run_context, stack_config
 from pic.settings.parse import Settings
 from tests.support import driving, engine
-from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.api import CLUSTER, Answer, Api, fill_cluster, ingress, live_object
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
 from tests.support.wording import says
@@ -127,6 +127,7 @@ def test_a_plain_run_posts_only_what_its_last_deployment_has_not(api, run, state
 
 
 def test_a_warning_that_returns_is_no_conflict_with_its_old_event(api: Api, tmp_path: Path) -> None:
+    api.set_answers(EVENTS, Answer({}))
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
     transport = listing.connect(Settings(), environment)
     warning = EventText(Owner("prod", "web", "uid"), "Held", "it would become public")

@@ -23,6 +23,7 @@ EXPECTED = TESTS / "expected"
 
 # The list of all annotations in a message, which a terminal may wrap.
 _ANNOTATIONS = r",\s+".join(NAMES)
+_LOG_TIME = {r"(?m)^\d{4}-\d\d-\d\dT[\d:]{8}\.\d{3}Z(?= [A-Z]+ )": "<time>"}
 
 _request: ContextVar[pytest.FixtureRequest] = ContextVar("request")
 _NICE_IDS = pytest.StashKey[list[Mapping[str, int]]]()
@@ -54,7 +55,7 @@ def says(
     missing = [fact for fact in facts if not _has(text, fact)]
     assert not missing, f"{missing} not in:\n{text}"
     request = _request.get()
-    for pattern, placeholder in {**_of_this_run(request), **(varying or {})}.items():
+    for pattern, placeholder in {**_LOG_TIME, **_of_this_run(request), **(varying or {})}.items():
         text = re.sub(pattern, placeholder, text)
     expected = request.getfixturevalue("snapshot")
     assert text == expected(extension_class=_Expected), "after a rewording, run `make expected`"

@@ -11,7 +11,7 @@ from pic.run.status_checks.records import UNKNOWN, RecordRow
 
 
 def as_text(rows: Sequence[RecordRow], width: int) -> str:
-    """Return the records as a table, followed by their counts; empty without records."""
+    """Return the records as a table; empty without records."""
     if not rows:
         return ""
     cells = [
@@ -26,10 +26,11 @@ def as_text(rows: Sequence[RecordRow], width: int) -> str:
         }
         for it in rows
     ]
-    return f"DNS records in Pi-hole:\n{table(cells, width)}\n\n{_counts(rows)}"
+    return f"DNS records in Pi-hole:\n{table(cells, width)}"
 
 
-def _counts(rows: Sequence[RecordRow]) -> str:
+def counts_line(rows: Sequence[RecordRow]) -> str:
+    """Return the counts as one line."""
     counts = Counter(it.state for it in rows)
     if counts[UNKNOWN]:
         return f"{counts[UNKNOWN]} of {len(rows)} DNS records not read"

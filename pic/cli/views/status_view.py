@@ -153,6 +153,7 @@ class Shown:
         down = ", ".join(self.kept_down)
         counts = (
             status.counts_line(self.report) if self.report.rows else "",
+            record_view.counts_line(self.records) if self.records else "",
             accounts.left_out(self.sources, self.absent),
         )
         parts = (
@@ -176,7 +177,7 @@ class Shown:
             text.render_held(self.held),
             down and f"A hold takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
-            ", ".join(filter(None, counts)),
+            "; ".join(filter(None, counts)),
         )
         return "\n\n".join(filter(None, parts))
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from pic.model.notices import Stop
 from pic.model.problems import State
 from pic.model.serialise import Json
 from pic.planning.explain.steps import LinkResult, cause
@@ -16,7 +17,7 @@ def lead(chain: Sequence[LinkResult]) -> Iterator[Entry]:
     if first is None:
         return
     name = "stopped by" if first.reason and first.state is State.BROKEN else first.state.value
-    yield name, f"{first.reason}: {first.message}" if first.reason else first.message
+    yield name, f"{Stop(first.reason).name}: {first.message}" if first.reason else first.message
     if fix := _fix(first):
         yield "fix", fix
 

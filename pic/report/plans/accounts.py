@@ -8,6 +8,7 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
+from pic.model.names import INGRESS
 from pic.model.notices import Ending, HostFate, Ignored, Reason, SourceAccount, Stop, counts
 from pic.model.plan import Plan
 from pic.model.serialise import Json
@@ -66,8 +67,11 @@ def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_L
                 by_host[key] = state(fate, absent)
     hosts = Counter(by_host.values())
     parts = [f"{counted(hosts[word], 'host')} {word}" for word in _NOT_LIVE if hosts[word]]
-    if ignored := counts(sources)[Ending.IGNORED]:
-        parts.append(f"{ignored:,} of {counted(len(sources), 'source')} ignored")
+    ignored = Counter(it.about.kind for it in sources if it.ending is Ending.IGNORED)
+    if ingresses := ignored.pop(INGRESS, 0):
+        parts.append(f"{ingresses:,} {INGRESS if ingresses == 1 else 'Ingresses'} ignored")
+    if ignored:
+        parts.append(f"{counted(ignored.total(), 'other object')} ignored")
     return ", ".join(parts)
 
 

@@ -23,7 +23,9 @@ STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how 
 def totals(review: Review) -> str:
     """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
     sentences = [", ".join(counts(review)), *_risks(review), uncompared(review)]
-    sentences.append(accounts.left_out(review.sources))
+    # Between two commits, the line is only about what the branch changes.
+    if not review.offline:
+        sentences.append(accounts.left_out(review.sources))
     return " ".join(map(sentence, filter(None, sentences)))
 
 

@@ -151,9 +151,7 @@ def test_other_shells_get_the_flags_of_all_verbs(capsys: Capture, shell: str) ->
 
 
 def test_the_bare_command_prints_the_help_and_fails(capsys):
-    _, help_text, _ = run_pic(capsys, "--help")
-
-    assert run_pic(capsys) == (2, "", help_text)
+    assert run_pic(capsys) == (2, "", main.parser([]).format_help())
 
 
 @pytest.mark.parametrize(

@@ -78,7 +78,7 @@ def test_an_explanation_leads_to_what_stopped_the_host_and_to_its_notices(
     refused = run_pic(capsys, "explain", "b.example.com", "--verbose")[1]
 
     for text, reason, page in (
-        (ignored, "MisspeltClass", "troubleshooting#nothing-is-exposed-at-all"),
+        (ignored, "ObjectIgnored", "ObjectIgnored"),
         (refused, "TunnelNotFound", "TunnelNotFound"),
     ):
         assert reason in text.splitlines()[-1]

@@ -230,5 +230,7 @@ def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() ->
 def test_the_last_line_counts_the_held_hosts_that_would_become_public() -> None:
     still_closed = replace(WEAKENED, host="intern.example.com", new="login")
 
-    assert "1 held host would become PUBLIC" in summary.totals(reviewed(WEAKENED, still_closed))
+    assert "1 host would become PUBLIC if approved" in summary.totals(
+        reviewed(WEAKENED, still_closed)
+    )
     assert "PUBLIC" not in summary.totals(reviewed(still_closed))

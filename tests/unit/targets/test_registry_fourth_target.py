@@ -118,7 +118,7 @@ def test_a_host_that_it_has_as_planned_is_no_change():
 
     assert logins(situation) == {HOST: True}
     assert not situation.changes
-    assert says(report(situation).splitlines()[-2], 1)
+    assert says(report(situation), "No changes")
 
 
 def test_a_new_host_is_planned_and_reported():

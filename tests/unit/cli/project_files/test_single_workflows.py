@@ -163,8 +163,8 @@ def test_the_schedule_names_only_the_secrets_that_the_stack_needs(variables, mor
 def test_a_second_stack_has_its_own_secrets_also_when_init_is_repeated():
     pihole = {"targets": "pihole", "piholeUrl": "https://dns.example"}
     for _ in range(2):
-        assert "PANGOLIN_API_KEY." in schedule()
-        assert "KUBECONFIG_WRITE_LAB, PIHOLE_PASSWORD_LAB." in schedule(stack="lab", given=pihole)
+        assert "PANGOLIN_API_KEY in the environment pic-write" in schedule()
+        assert "KUBECONFIG_WRITE_LAB, PIHOLE_PASSWORD_LAB " in schedule(stack="lab", given=pihole)
 
 
 @pytest.mark.parametrize("forge", KINDS)

@@ -139,7 +139,7 @@ def test_without_changes_the_report_says_so(capsys: Capture) -> None:
     code, text, _ = diff(capsys, "--expect-no-changes")
 
     assert code == 0
-    assert says(text.splitlines()[-2:], "No changes", 1, 5)
+    assert says(text.splitlines()[-1], "No changes", "1 host refused")
 
 
 def test_removed_files_give_the_same_report_as_a_base(root: Path, capsys: Capture) -> None:

@@ -60,7 +60,7 @@ def test_a_host_of_a_misspelt_class_shows_what_stopped_it_and_the_way_out(
 ) -> None:
     _, out, _ = explain(capsys, NEAR.upper(), *OFFLINE)
 
-    assert says(out, NEAR, "MisspeltClass", "pangolim", "spec.ingressClassName")
+    assert says(out, NEAR, "ObjectIgnored", "pangolim", "spec.ingressClassName")
 
 
 def test_a_host_can_be_named_by_the_address_of_a_page(capsys: Capture) -> None:
@@ -145,7 +145,7 @@ def test_the_status_lists_hosts_that_are_not_exposed_and_all_ingresses(
 
     _, out, _ = run_pic(capsys, "status", "--all")
 
-    assert says(out, "*.example.com", "InvalidHost", HOST, "pic up", "prod/other", "OtherClass", 2)
+    assert says(out, "*.example.com", "InvalidHost", HOST, "pic up", "prod/other", "nginx", 2)
 
 
 @pytest.mark.parametrize("form", ["text", "markdown", "json"])
@@ -154,8 +154,9 @@ def test_a_plan_shows_every_ingress_if_asked(capsys: Capture, form: str) -> None
     _, whole, _ = run_pic(capsys, "plan", *OFFLINE, "--output", form, "--all")
 
     assert says(lines_with(brief, "pangolim"), "pangolin")
-    assert "MisspeltClass" not in brief
-    assert "MisspeltClass" in whole
+    assert whole.count("pangolim") > brief.count("pangolim")
+    # Text has the name of the notice, and JSON keeps the released reason.
+    assert ("MisspeltClass" in whole) == (form == "json")
 
 
 def test_a_review_shows_every_ingress_if_asked(api: Api, capsys: Capture) -> None:
@@ -163,7 +164,8 @@ def test_a_review_shows_every_ingress_if_asked(api: Api, capsys: Capture) -> Non
     for form in ("text", "markdown", "html", "json"):
         words = ("diff", "--manifests", "web.yaml", "--output", form, "--all")
         _, out, _ = run_pic(capsys, *words)
-        assert "MisspeltClass" in out, form
+        assert out.count("pangolim") > 1, form
+        assert ("MisspeltClass" in out) == (form == "json")
 
 
 def test_a_snapshot_can_be_explained(capsys: Capture, api: Api) -> None:

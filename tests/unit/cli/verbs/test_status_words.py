@@ -41,7 +41,7 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
     text = said(Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
 
     assert [it["state"] for it in asked] == ["held"]
-    assert says(text, 1, HOST, varying={r"\b[0-9a-f]{16}\b": "<digest>"})
+    assert says(text, HOST, varying={r"\b[0-9a-f]{16}\b": "<digest>"})
 
 
 def test_a_narrow_screen_splits_no_url() -> None:

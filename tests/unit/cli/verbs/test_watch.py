@@ -261,6 +261,7 @@ def test_a_watcher_in_a_pod_publishes_beside_its_register(flags, in_pod, registe
     command = watch._publish_command(options, "prod", config, {"KUBERNETES_SERVICE_HOST": in_pod})  # noqa: SLF001
 
     expected = ["status", "--stack", "prod", "--publish", "--quiet", "--config", "a=1"]
+    expected += ["--log-format", "text"]
     assert command[3:] == (expected if publishes else [])
 
 
@@ -280,7 +281,7 @@ def test_the_watcher_serves_the_page_if_asked(tmp_path: Path) -> None:
     pages: list[str] = []
 
     def is_served(text: str) -> bool:
-        if ports := re.findall(r"\d{4,5}", "".join(lines_with(text, "/metrics"))):
+        if ports := re.findall(r"port (\d+)", "".join(lines_with(text, "/metrics"))):
             with suppress(HTTPError), urlopen(f"http://127.0.0.1:{ports[0]}/", timeout=60) as page:
                 pages.append(page.read().decode())
         return bool(pages)
@@ -311,7 +312,8 @@ def test_runs_steal_locks_only_if_the_watcher_is_elected(
     arguments = watch._arguments(options, "prod", environment)  # noqa: SLF001
 
     steal = ["--steal-locks"] if steals else []
-    assert arguments == ["up", "--stack", "prod", "--allow-held", "--log-only", *steal]
+    flags = ["--allow-held", "--log-only", "--log-format", "text", *steal]
+    assert arguments == ["up", "--stack", "prod", *flags]
 
 
 @pytest.mark.usefixtures("api")

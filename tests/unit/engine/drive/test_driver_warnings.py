@@ -86,6 +86,6 @@ def test_hooks_without_a_context_post_nothing() -> None:
     unposted: list[int] = []
 
     async def program() -> None:
-        unposted.append(await Hooks().warn(warned(EventRecorder(), "one").warnings))
+        unposted.append(await Hooks().warn(warned(EventRecorder(), "one").warnings, ""))
 
     assert (mocks.run(program).error, unposted) == (None, [1])

@@ -137,7 +137,7 @@ def test_an_ignored_ingress_says_what_stopped_it() -> None:
 
     assert source
     assert every.hosts_of(source) == [A]
-    assert says(report.render_source(source), "prod/web", "OtherClass")
+    assert says(report.render_source(source), "prod/web", "ObjectIgnored", "nginx")
     assert every.source(("prod", "none")) is None
 
 

@@ -10,8 +10,7 @@ from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, Sourc
 from pic.model.plan import OutsideChange, OutsideExposure, Plan, ReadFailure, Record
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
-from pic.report import page
-from pic.report.plans import change_rows, markdown, text
+from pic.report.plans import change_rows, text
 from pic.report.plans.review import StackRef, build
 from tests.support.deployed import make_live, wanted
 from tests.support.wording import says
@@ -77,12 +76,11 @@ def test_a_host_that_changes_while_it_is_held_has_one_row():
     assert says([*row.why, *row.details], "changed", "public → login")
 
 
-def test_a_name_with_only_a_dns_record_is_not_exposed():
-    source = SourceAccount(WEB, Ending.EXPOSED, hosts=(HostFate(RECORD.host, Ending.EXPOSED),))
-    plan = Plan(records=(RECORD,), sources=(source,))
+def test_a_report_ends_with_one_line_that_also_counts_what_is_left_out():
+    refused = SourceAccount(WEB, Ending.REFUSED, hosts=(HostFate(RECORD.host, Ending.REFUSED),))
+    plan = Plan(sources=(refused, SourceAccount(WEB, Ending.IGNORED)))
     review = build(PROD, plan, Changes("pic.prod", ""))
 
-    for form in (text, markdown, page):
-        assert "1 host: 1 DNS only" in form.render_review(review)
-    for form in (text, markdown):
-        assert "1 host: 1 DNS only" in form.render_plan(plan)
+    for report in (text.render_review(review), text.render_plan(plan)):
+        assert "\n" not in report
+        assert "1 host refused, 1 Ingress ignored" in report

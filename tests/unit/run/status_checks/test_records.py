@@ -21,7 +21,7 @@ def test_a_record_shows_what_is_observed_and_what_is_planned(stack):
 
     stack.do(Up())
     assert records(stack) == (0, [("ready", [FIRST], FIRST)])
-    assert says(stack.text(), FIRST, "1 DNS only")
+    assert says(stack.text(), FIRST, "1 of 1 DNS records ready")
 
     stack.do(Dns("red", "a/A", 2))
     assert records(stack) == (0, [("pending", [FIRST], SECOND)])
