@@ -80,7 +80,7 @@ spec:
             - {name: {{ quote $name }}, value: {{ quote $value }}}
             {{- end }}
             {{- end }}
-          # newt has the file while its pings pass through the tunnel. The kubelet delays the restart
+          # newt removes the file two minutes after its pings stop passing. The kubelet delays the restart
           # of a container that ran under ten minutes, which would prolong an outage of Pangolin.
           {{- range $probe, $times := dict
             "startupProbe" (list 5 132) "livenessProbe" (list 30 10) "readinessProbe" (list 10 3) }}
