@@ -80,7 +80,7 @@ def test_ignored_hosts_are_shown_if_asked_for(capsys: Capture, tmp_path: Path) -
     shown, text = page(capsys, tmp_path, *OFFLINE, "--all")
 
     assert {NEAR, "ignored"} <= set(text)
-    (story,) = (it for it in shown.stories if "MisspeltClass" in it[0][1])
+    (story,) = (it for it in shown.stories if "pangolim" in it[0][1])
     assert says(map(": ".join, story[:2]), "pangolim", "spec.ingressClassName")
 
 
