@@ -104,6 +104,8 @@ def choose(
 def _stack_flags(options: argparse.Namespace) -> str:
     """Return the flags with which the user has named the stack and the hosts that it takes over."""
     stack = getattr(options, "stack", None)
-    pairs = filter(_REPEATED.fullmatch, getattr(options, "config", ()))
+    # `pic init` stores its overrides, so no later command needs them.
+    is_stored = getattr(options, "verb", "") == "init"
+    pairs = filter(_REPEATED.fullmatch, () if is_stored else getattr(options, "config", ()))
     flags = [f"--stack {stack}"] if stack else []
     return " ".join([*flags, *(f"--config {it}" for it in pairs)])

@@ -116,7 +116,10 @@ class Renderer:
             case NewKey():
                 return f"create a new key {KEY_PAGE}"
             case CreateSite():
-                return "create the site in Pangolin's dashboard, or correct the name"
+                return (
+                    "create the site in Pangolin's dashboard, or correct the name in"
+                    f" {self.setting('defaultTunnel')} or in the Ingress"
+                )
             case RenameSite():
                 return "choose another name for the site"
             case UseSite():

@@ -6,7 +6,7 @@ pic-up-__NAME__:
   stage: __STAGE__ # One of the stages of your project.
   image: {name: "pulumi/pulumi-python-3.12:3.274.1", entrypoint: [""]}
   inherit: {default: [tags]} # The runner must reach the cluster and Pangolin.
-  dependencies: []
+  needs: [] # It neither waits for other jobs nor takes their artifacts.
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* up\b/ || $PIC_JOB == "up") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
     # To approve a held change, put its digest into the project's CI/CD variable PIC_ACKNOWLEDGE, and run a pipeline.

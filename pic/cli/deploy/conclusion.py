@@ -181,7 +181,7 @@ def _print_changes(
 ) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
     failed = {failure.host for failure in result.failures}
-    changes = _without(result.changes, failed | (result.changes.names - outcome.taken))
+    changes = made(result)
     # Without a register, only the engine knows what Kubernetes has deleted.
     deleted = set(outcome.hosts("delete")) & outcome.taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
@@ -199,6 +199,13 @@ def _print_changes(
         output.line(f"{host} was already deleted: {kind.deleted} before this run.")
     removed = _without(result.changes, failed).removed
     return _unpublished(output, context, removed) if kind.unpublishes else ()
+
+
+def made(result: DeployResult) -> Changes:
+    """Return the planned changes that the engine has made."""
+    taken = result.outcome.taken if result.outcome else frozenset()
+    failed = {failure.host for failure in result.failures}
+    return _without(result.changes, failed | (result.changes.names - taken))
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:

@@ -8,16 +8,16 @@ import xml.etree.ElementTree as ET
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from pic.cli.deploy import counting
+from pic.cli.deploy import conclusion
 from pic.cli.deploy.deploying import RunOutcome
 from pic.cli.review.reporting import SUMMARY
 from pic.core import logs
 from pic.core.errors import PicError
 from pic.core.text import visible
-from pic.engine.outcome.events import counts_as_text
 from pic.model.notices import Ending
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.layout import groups
+from pic.report.layout.blocks import sentence
 from pic.report.plans import accounts, text
 from pic.run import plan_steps
 from pic.run.run_context import RunContext
@@ -28,18 +28,18 @@ GITLAB_SUMMARY, GITLAB_TESTS = "pic-summary.md", "pic-refused.xml"
 
 
 def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, str]) -> None:
-    """Write the summary, and a warning for each refused host. This never fails the job."""
-    refused = list(_refused(record.context)) if record.context else []
+    """Write the summary, and a warning for each refused or held host. This never fails the job."""
+    undone = list(_undone(record.context)) if record.context else []
     # As a block of code, no text from the cluster counts as Markdown.
-    body = textwrap.indent("\n\n".join(filter(None, _sections(record, error, refused))), "    ")
+    body = textwrap.indent("\n\n".join(filter(None, _sections(record, error))), "    ")
     path = environment.get(SUMMARY)
     try:
         if environment.get("GITLAB_CI"):
             path = GITLAB_SUMMARY
-            _as_tests(refused).write(GITLAB_TESTS, encoding="utf-8")
+            _as_tests(undone).write(GITLAB_TESTS, encoding="utf-8")
         elif environment.get("GITHUB_ACTIONS"):
-            for host, why in refused:
-                print(f"::warning::{host}: {why}".replace("%", "%25"))
+            for host, why in undone:
+                print(f"::warning::{host} is {why}".replace("%", "%25"))
         if path:
             with Path(path).open("a", encoding="utf-8") as file:
                 file.write(f"### pic up\n\n{body}\n")
@@ -47,40 +47,35 @@ def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, 
         logs.log(logs.WARN, f"cannot write the summary of the job: {failure}")
 
 
-def _refused(context: RunContext) -> Iterator[tuple[str, str]]:
-    """Yield each host that pic refuses or leaves as it was, with the cause in one line."""
+def _undone(context: RunContext) -> Iterator[tuple[str, str]]:
+    """Yield each host that pic refuses, holds or keeps as it was, with the cause in one line."""
     if not context.plan.notices:
         return
     # A deployment keeps no full log, and so no account of its sources.
     plan = plan_steps.plan_for(context.config, context.snapshot, FullDecisionLog())
     for source in plan.sources:
         for fate in source.hosts:
-            if fate.ending is Ending.REFUSED or fate.is_kept:
+            if fate.ending in (Ending.REFUSED, Ending.HELD):
                 state = accounts.state(fate, accounts.ALL_LIVE)
-                why = f"{state} ({fate.stop.name}): {source.about.title}: {fate.stop.message}"
+                why = f"{state} for {source.about.title}. {sentence(fate.stop.message)}"
                 yield visible(fate.host or "a rule without a host"), visible(why)
 
 
-def _sections(
-    record: RunOutcome, error: PicError | None, refused: list[tuple[str, str]]
-) -> Iterator[str]:
+def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
     if error:
         yield f"Failed: {error}"
     if record.context is None or record.result is None:
         return
-    plan, done = record.context.plan, counts_as_text(counting.once_each(record.result))
-    if done or not error:
-        yield f"Done: {done or 'nothing changed'}."
-    if refused:
-        yield f"Not exposed as asked: {groups.listed(sorted(dict(refused)))}."
-    yield text.render_held(record.result.changes.held)
-    yield text.render_warnings(groups.besides(plan.held, plan.notices))
+    plan, held = record.context.plan, record.result.changes.held
+    yield text.render_held(held)
+    yield text.render_warnings(groups.besides(held, plan.notices))
+    yield text.render_changes(conclusion.made(record.result)) or "No host has changed."
 
 
-def _as_tests(refused: list[tuple[str, str]]) -> ET.ElementTree:
+def _as_tests(undone: list[tuple[str, str]]) -> ET.ElementTree:
     """Return a report in JUnit's format, with a failed test for each host."""
     suite = ET.Element("testsuite", name="pic")
-    for host, why in refused:
+    for host, why in undone:
         case = ET.SubElement(suite, "testcase", classname="pic", name=host)
         ET.SubElement(case, "failure").text = why
     return ET.ElementTree(suite)

@@ -197,13 +197,13 @@ def include(root: Path, file: str, *, may_append: bool = False) -> Iterator[str]
             main.write(f"  - local: {file}\n")
         yield f"added {file} to {_MAIN}"
     else:
-        yield f"Add `- local: {file}` to the list `include` of {_MAIN}"
+        yield f"Add `- local: {file}` under the key `include` of {_MAIN}"
         if not _ONLY_PIC.fullmatch(_text(root / _MAIN)):
             yield (
-                f"First give your own jobs there the rules of {wording.command('help')} pipelines."
-                " Without rules, a merge request that pic reviews can be merged although they"
-                " fail, and each schedule of pic runs them too. If your stages come from another"
-                f" repository, name one of them as the stage in {file}"
+                "Before that, give your own jobs rules, or pic's schedules run them too, and a"
+                " merge request with a review can be merged although they fail. See"
+                f" {wording.command('help')} pipelines#a-gitlab-project-that-has-other-jobs. If"
+                f" your stages come from another repository, name one of them in {file}"
             )
 
 

@@ -117,8 +117,8 @@ class ApiRules(HostRules):
         fate = "the host stays as it is" if placement.is_live else "the host is not published"
         message = (
             f"no verified base domain of organisation {org.name} covers {host}"
-            f" (verified: {verified}), so {fate}. Add or verify the base domain under Domains in"
-            " Pangolin's dashboard"
+            f" (verified: {verified}), so {fate}. Correct the host, or add or verify its base"
+            " domain under Domains in Pangolin's dashboard"
         )
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)
 

@@ -115,13 +115,17 @@ def test_a_held_change_is_approved_only_by_a_manual_start(api, root, engines, fo
     live["spec"]["httpConfig"]["sso"] = True
     fill_cluster(api, [ingress("web", "app.example.com")], live)
     engines(FakeEngine(root, None))
+    summary = root / job_summary.GITLAB_SUMMARY
     environment = {**ENVIRONMENT, "HOME": str(root), forge: "true"}
+    environment["GITHUB_STEP_SUMMARY"] = str(summary)
 
     assert schedule.run(["--stack=prod"], environment) == 8
 
     said = "".join(capsys.readouterr())
     (digest,) = re.findall(r"\b[0-9a-f]{16}\b", said)
     assert "--acknowledge" not in said
+    assert digest in summary.read_text()
+    assert ("::warning::app.example.com is held" in said) == (forge == "GITHUB_ACTIONS")
     assert says(said, "by hand", varying={digest: "<digest>"})
     assert schedule.run(["--stack=prod"], {**environment, "PIC_ACKNOWLEDGE": digest}) == 0
 
@@ -141,7 +145,7 @@ def test_github_gets_a_warning_for_each_refused_host_and_a_summary(api, root, en
     assert schedule.run(["--stack=prod"], {**ENVIRONMENT, "HOME": str(root), **job}) == 0
 
     warnings = [it for it in capsys.readouterr().out.splitlines() if it.startswith("::warning::")]
-    assert [it.split(":")[4] for it in warnings] == ["a.example.com", "b.example.com"]
+    assert [it.split()[0] for it in warnings] == [f"::warning::{it}.example.com" for it in "ab"]
     assert says(warnings, "missing")
     assert says((root / "summary.md").read_text(), "a.example.com", "b.example.com")
 
