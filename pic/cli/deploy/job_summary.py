@@ -68,7 +68,7 @@ def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
         return
     plan, held = record.context.plan, record.result.changes.held
     yield text.render_held(held)
-    yield text.render_warnings(groups.besides(held, plan.notices))
+    yield text.render_warnings(list(groups.besides(held, plan.notices)))
     yield text.render_changes(conclusion.made(record.result)) or "No host has changed."
 
 
