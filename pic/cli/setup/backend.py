@@ -32,13 +32,23 @@ _CREDENTIAL = re.compile(
 )
 
 
-def choose(root: Path, named: str | None, environment: Mapping[str, str], ask: Ask) -> str:
+def choose(
+    root: Path,
+    named: str | None,
+    environment: Mapping[str, str],
+    ask: Ask,
+    *,
+    has_pipeline: bool = False,
+) -> str:
     """Return the URL to record in the project; empty to record none. This writes nothing.
 
     Raises:
         SettingsError: The URL cannot go into the project.
     """
-    url = named or ("" if _is_configured(root, environment) else _offer(root, ask))
+    url = named
+    if not url and not _is_configured(root, environment):
+        # A pipeline cannot use a folder, so none is offered.
+        url = checked(ask, URL_QUESTION, _url_problem) if has_pipeline else _offer(root, ask)
     if not url:
         return ""
     if problem := _url_problem(url):
@@ -110,7 +120,9 @@ def record(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]
 
 def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
     """Yield what the user must know about the backend that is now in force."""
-    if not _is_configured(root, environment):
+    if has_pipeline and not _is_configured(root, environment):
+        yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_shared()}"
+    elif not _is_configured(root, environment):
         yield (
             f"{wording.deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
             f" {wording.for_stack('init')} --backend {IN_FOLDER} to keep the state in this folder"

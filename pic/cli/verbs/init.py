@@ -187,8 +187,12 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     root, stack, ask = file.root, file.stack, questions.Interview(options)
     overrides = _overrides(options, file, ask)
     is_schedule = options.only == single_workflows.SCHEDULE
+    is_full_pipeline = bool(options.ci and not options.only)
     # The job of a schedule has a place for its state, so nobody is asked for one.
-    url = backend.choose(root, options.backend, environment, (lambda _: "") if is_schedule else ask)
+    ask_state = (lambda _: "") if is_schedule else ask
+    url = backend.choose(
+        root, options.backend, environment, ask_state, has_pipeline=is_full_pipeline
+    )
     is_clone = _is_clone_without_command(root, environment)
     common.progress(options, "checking the cluster")
     try:
@@ -208,7 +212,6 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     _print(scaffold.write(root, for_job=is_schedule))
     if url:
         _print(backend.record(root, url, has_schedule=is_schedule))
-    is_full_pipeline = bool(options.ci and not options.only)
     if is_full_pipeline and file.path.exists():
         _print(pipeline_files.write(root, stack, options.ci))
     _print(backend.advice(root, environment, has_pipeline=is_full_pipeline))

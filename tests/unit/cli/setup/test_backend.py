@@ -25,6 +25,17 @@ def test_a_new_project_is_offered_the_folder(tmp_path: Path, answers, url) -> No
     assert choose(tmp_path, *answers) == url
 
 
+def test_a_pipeline_is_neither_offered_nor_advised_a_folder(tmp_path: Path) -> None:
+    home, asked = {"HOME": str(tmp_path)}, []
+
+    url = backend.choose(tmp_path, None, home, lambda it: asked.append(it) or "", has_pipeline=True)
+
+    assert (url, asked) == ("", [backend.URL_QUESTION])
+    (advice,) = backend.advice(tmp_path, home, has_pipeline=True)
+    assert "PULUMI_BACKEND_URL" in advice
+    assert backend.IN_FOLDER not in advice
+
+
 def test_a_bad_answer_is_asked_again(tmp_path: Path) -> None:
     assert choose(tmp_path, "yse", "s4://b", "n", "bucket", "s3://b") == "s3://b"
 
