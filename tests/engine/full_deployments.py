@@ -35,7 +35,7 @@ from tests.engine.deployments import (
 from tests.engine.records import IP
 from tests.support.hand_made import HandMade
 from tests.support.pangolin_client import client_of
-from tests.support.released import COLLECTIONS, USER, effect, pangolin_for
+from tests.support.released import COLLECTIONS, PROVIDER, USER, effect, pangolin_for
 
 Kinds = Mapping[str, tuple[str, str]]
 
@@ -52,6 +52,8 @@ STAYING_IN_API = {
     "pin": PIN,
     "basic": {"basic-auth-secret-ref": "door"},
     "rules": {"rules": "- allow cidr 10.0.0.0/8\n- deny path /*"},
+    "places": {"rules": "- deny region 142\n- deny country-is-not DE\n- deny path admin/*"},
+    "provider": {"sso-provider": PROVIDER},
     "roles": {"sso-roles": "Devs, Ops", "sso-users": USER},
     "emails": {"whitelist-emails": "*@example.org"},
     "private": PRIVATE,
@@ -81,7 +83,7 @@ class _History:
         self.team, self.unlisted = self.stage.add_namespace(), self.stage.add_namespace()
         self.weakened = WEAKENED | (WEAKENED_IN_API if self.direct else {})
         # More than the 30 % of all hosts that a run may always lead elsewhere.
-        self.fleet = [f"fleet-{number}" for number in range(17 if self.direct else 8)]
+        self.fleet = [f"fleet-{number}" for number in range(19 if self.direct else 8)]
         self.stage.settings(targets=[target, "pihole"], piholeUrl=old.pihole.url, piholeTargetIp=IP)
 
     def ask(self, word: str, options: dict[str, str], namespace: str = "") -> None:

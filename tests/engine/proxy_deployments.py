@@ -116,7 +116,11 @@ class ProxyHistory:
         for word in ("plain", "later-list", "later-plugin", "later-unread", "later-shared"):
             self.ingress(word)
         self.ingress("compress", self.using("compress"))
-        self.ingress("login", self.using("login"))
+        for word in ("login", "lost-login", "path-login"):
+            self.ingress(word, self.using("login"))
+        enabled = {f"{PREFIX}enabled": "true"}
+        options = {"class_name": "traefik", "annotations": enabled}
+        self.stage.ingress("path-open", "path-login", paths=["/status"], **options)
         self.ingress("sso-list", SSO | self.using("list"))
         self.ingress("sso-plugin", SSO | self.using("plugin"))
         self.ingress("refused-list", self.using("list"))
@@ -189,6 +193,7 @@ class ProxyHistory:
         self.ingress("later-list", self.using("list"))
         self.ingress("later-plugin", self.using("plugin"))
         self.ingress("later-unread", {f"{TRAEFIK}router.middlewares": "secured@file"})
+        self.ingress("lost-login")
         self.neighbour("later-shared")
         self.ingress("waiting")
         self.neighbour("waiting")

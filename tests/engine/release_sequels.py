@@ -35,6 +35,14 @@ settings, _ = parse({"targets": "pangolin-api,pihole", "registerNamespace": stac
 for forge, backend in (("github", "file://state"), ("gitlab", "s3://states")):
     list(single_workflows.review(root, stack, forge))
     list(single_workflows.schedule(root, stack, forge, settings, {"PULUMI_BACKEND_URL": backend}))
+# From 0.4.0 on, the review of a Flux repository has a renderer.
+(root / "apps").mkdir()
+(root / "apps/flux.yaml").write_text(
+    "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization,"
+    " metadata: {name: apps}, spec: {path: ./apps}}"
+)
+for forge in ("github", "gitlab"):
+    list(single_workflows.review(root, "flux", forge))
 """
 
 

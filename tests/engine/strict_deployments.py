@@ -17,7 +17,7 @@ STACK = "strict-pangolin-api"
 
 
 def deploy(history: ProxyHistory) -> None:
-    """Expose hosts behind external checks and behind Kong, approve one, and leave two waiting."""
+    """Expose hosts behind external checks and behind Kong, and leave two more waiting."""
     stage, apps, edge = history.stage, history.apps, history.edge
     history.install_proxies()
     history.create(
@@ -38,8 +38,8 @@ def deploy(history: ProxyHistory) -> None:
     history.create("SecurityPolicy", apps, "ext-auth", {"targetRefs": [target], "extAuth": check})
     both = f"{apps}-login@kubernetescrd,{apps}-plugin@kubernetescrd"
     history.ingress("approved-plugin", {f"{TRAEFIK}router.middlewares": both})
-    (held,) = stage.query("diff")["held"]
-    history.up("--acknowledge", held["digest"])
+    # 514e0de6 holds only the plugin. Later releases also hold each check, and Kong.
+    history.up("--acknowledge", ",".join(it["digest"] for it in stage.query("diff")["held"]))
 
     history.ingress("waiting-forward-auth", history.using("login"))
     history.neighbour("waiting-forward-auth")

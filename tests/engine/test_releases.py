@@ -52,7 +52,8 @@ def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder)
         assert (held.code, is_kept(before, world)) == (8, True), "the old login is remembered"
         assert sum(map(len, live(world)[:2])) == 4
         old, new = json.loads((folder / "up.json").read_text()), held.report
-        assert set(keys(old | {"changed": {}})) <= set(keys(new))
+        # The keys of these two are the operations that a run happened to need.
+        assert set(keys(old | {"changed": {}, "bookkeeping": {}})) <= set(keys(new))
 
         if folder.name not in DESTROYED:
             return

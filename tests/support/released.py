@@ -42,7 +42,7 @@ PROXY_COLLECTIONS = {
     "IngressRoute": ("/apis/traefik.io/v1alpha1", "ingressroutes"),
     "SecurityPolicy": ("/apis/gateway.envoyproxy.io/v1alpha1", "securitypolicies"),
 }
-USER = "ada@example.org"
+USER, PROVIDER = "ada@example.org", "Keycloak"
 
 
 def pangolin_for(stack: str) -> Pangolin:
@@ -55,6 +55,7 @@ def pangolin_for(stack: str) -> Pangolin:
     store.role("home", "Devs")
     store.role("home", "Ops")
     store.user("home", USER)
+    store.provider(PROVIDER)
     return pangolin
 
 

@@ -9,6 +9,7 @@ import json
 import pytest
 
 from dev.workspace import ROOT
+from pic.backend.obstacles import Obstacles
 from pic.model.notices import Reason
 from tests.support.api import ingress
 from tests.support.fakes import FakeEngine, run_pic, use_engine
@@ -17,6 +18,7 @@ from tests.support.released import Recording, effect, register_values, released
 
 FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/full-*/world.json"))
 SINCE_0_3 = [it for it in FOLDERS if it.parent.name not in ("5202fa0c", "e820930e")]
+SINCE_0_4 = [it for it in SINCE_0_3 if it.parent.name != "514e0de6"]
 # The move of an operator's object replaces it whole, and so needs no record.
 WITH_LAST_MOVE = [it for it in SINCE_0_3 if it.name == "full-pangolin-api"]
 SOURCES = pytest.mark.parametrize("source", [(), ("--snapshot", "old.json")], ids=["live", "file"])
@@ -118,6 +120,17 @@ def test_the_state_agrees_with_all_that_is_live(world, pic, monkeypatch, tmp_pat
     pic("drift", "--expect-no-changes")
 
     assert len(state.resources) > 10
+
+
+@pytest.mark.parametrize("world", SINCE_0_4, ids=name_of, indirect=True)
+def test_the_hidden_outputs_open_whole_and_none_counts_as_foreign(world):
+    resources = world.json("checkpoint.json")["checkpoint"]["latest"]["resources"]
+    (stack,) = (it for it in resources if it["type"] == "pulumi:pulumi:Stack")
+    hidden, state = stack["outputs"]["__internal"], world.state
+
+    assert {"deployed", "digest", "register", "told"} <= hidden.keys()
+    assert hidden.items() <= state.outputs.items()
+    assert state.obstacles == Obstacles()
 
 
 @pytest.mark.slow

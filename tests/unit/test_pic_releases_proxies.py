@@ -32,6 +32,7 @@ def each_of(folders):
 each_release = each_of(FOLDERS)
 before_0_3 = each_of([it for it in FOLDERS if it.parent.name == "e820930e"])
 since_0_3 = each_of([it for it in FOLDERS if it.parent.name != "e820930e"])
+since_0_4 = each_of([it for it in FOLDERS if it.parent.name not in ("e820930e", "514e0de6")])
 
 
 @pytest.fixture
@@ -74,6 +75,12 @@ def unapproved(report):
     return {label(it["host"]) for it in notices if it["reason"] == Reason.SHARED_UNAPPROVED}
 
 
+def lost_logins(report):
+    """Return the message about each host that has lost a login at its proxy."""
+    notices = (it for it in report["notices"] if it["reason"] == Reason.PROXY_LOGIN_LOST)
+    return {label(it["host"]): it["message"] for it in notices}
+
+
 @each_release
 def test_only_hosts_with_a_missed_address_list_get_blocked(world, diff):
     assert blocked(diff()) == missed_lists(world)
@@ -89,6 +96,29 @@ def test_an_approved_filter_stays_approved_and_each_digest_has_its_effect(world,
     assert "approved-plugin" not in unapproved(new) | {label(it["host"]) for it in new["held"]}
     for digest, expected in world.json("acknowledged.json").items():
         assert effect(diff("--config", f"acknowledge={digest}")) == expected, digest
+
+
+@since_0_4
+def test_a_lost_login_stays_known_until_its_digest_is_approved(world, diff):
+    old = lost_logins(world.json("diff.json"))
+    (digest,) = (it for it in world.json("acknowledged.json") if it in old["lost-login"])
+
+    assert lost_logins(diff()).keys() == old.keys() == {"lost-login"}
+    assert lost_logins(diff("--config", f"acknowledge={digest}")) == {}
+
+
+@since_0_4
+def test_the_register_tells_which_routes_had_a_login(world, diff):
+    ingresses = world.json("world.json")["objects"]["Ingress"]
+    for metadata in (it["metadata"] for it in ingresses):
+        if metadata["name"] in ("login", "path-login"):
+            del metadata["annotations"]["traefik.ingress.kubernetes.io/router.middlewares"]
+    world.serve("Ingress", ingresses)
+
+    lost = lost_logins(diff())
+
+    assert lost.keys() == {"login", "lost-login", "path-login"}
+    assert "path-open" not in lost["path-login"]
 
 
 @before_0_3

@@ -123,7 +123,8 @@ def test_a_written_workflow_finds_its_verbs_flags_and_files(world):
 
     commands = [words for text in reviews for words in commands_in(text)]
 
-    assert [main.parser(it).parse_args(it).verb for it in commands] == ["diff", "comment"] * 2
+    verbs = [main.parser(it).parse_args(it).verb for it in commands]
+    assert verbs == ["diff", "comment"] * len(reviews) != []
     needed = set(re.findall(r"pic_files/\S+", " ".join(files.values())))
     assert needed
     assert needed <= set(build["targets"]["wheel"]["force-include"].values())

@@ -1,5 +1,6 @@
-"""Upgrades a stack with `foreignProtection: hold`, whose release took each check for a login.
+"""Upgrades a stack with `foreignProtection: hold`.
 
+514e0de6 took each check for a login, and did not block a host whose proxy requires a certificate.
 `tests/engine/strict_deployments.py` has the history of the stack.
 """
 
@@ -13,14 +14,14 @@ from pic.model.notices import Reason
 from tests.support.fakes import run_pic
 from tests.support.released import effect, released
 
-FOLDER = ROOT / "tests/releases/514e0de6/strict-pangolin-api"
+FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/strict-*/world.json"))
 UNVERIFIED = ["approved-plugin", "auth-url", "ext-auth", "forward-auth", "kong"]
 
 
-@pytest.fixture
-def world(tmp_path, monkeypatch):
+@pytest.fixture(params=FOLDERS, ids=lambda it: it.parent.name)
+def world(request, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    with released(FOLDER, tmp_path) as world:
+    with released(request.param, tmp_path) as world:
         yield world
 
 
@@ -38,13 +39,24 @@ def labels(rows):
     return sorted(it["host"].partition(".")[0] for it in rows)
 
 
-def test_only_a_required_certificate_blocks_a_host_and_each_other_gets_one_warning(world, diff):
+def is_0_3(world):
+    return world.folder.parent.name == "514e0de6"
+
+
+def missed(world):
+    """Return the hosts that the release has left open, and that an upgrade blocks."""
+    return ["certificate"] if is_0_3(world) else []
+
+
+def test_only_a_missed_certificate_blocks_a_host_and_an_unapproved_check_warns_once(world, diff):
     report = diff()
     warnings = [it for it in report["notices"] if it["reason"] == Reason.UNKNOWN_FILTER]
 
-    assert effect(report) == {"updated": [f"certificate.{world.stack}.example"]}
+    assert effect(report).keys() <= {"updated"}
+    assert labels(report["updated"]) == missed(world)
     assert labels(report["held"]) == labels(world.json("diff.json")["held"])
-    assert labels(warnings) == UNVERIFIED
+    # A later release has stored an approval for each of these hosts.
+    assert labels(warnings) == (UNVERIFIED if is_0_3(world) else [])
     assert not any("crowdsec" in it["message"] for it in warnings)
 
 
@@ -61,7 +73,7 @@ def test_a_new_route_blocks_no_host_behind_an_external_check_or_an_unread_proxy(
     after = diff()
 
     blocks = [it for it in after["updated"] if "blockAccess" in json.dumps(it["fields"])]
-    assert (len(added), labels(blocks)) == (3, ["certificate"])
+    assert (len(added), labels(blocks)) == (3, missed(world))
     assert labels(after["held"]) == labels(before["held"])
 
 
