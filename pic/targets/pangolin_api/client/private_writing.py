@@ -37,7 +37,7 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
         PangolinError: The host is not published.
     """
     # Unlike an update, a new resource cannot do without a backend.
-    body = {**_body(wanted), **_backend(wanted)}
+    body = _present({**_body(wanted), **_backend(wanted)})
     # Pangolin accepts a host and a niceId twice.
     rows = [row for row in private.resources(reader) if row.host == wanted.host]
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
@@ -184,6 +184,11 @@ def _body(wanted: Wanted) -> Raw:
         # A held host whose site was deleted has no backend, and may still be closed.
         **(_backend(wanted) if wanted.targets else {}),
     }
+    return _present(body)
+
+
+def _present(body: Raw) -> Raw:
+    # Pangolin refuses null in a create, such as for the subdomain of a host at a base domain.
     return {name: value for name, value in body.items() if value is not None}
 
 
