@@ -13,6 +13,7 @@ from pic.model.secrets import Secret
 from pic.planning.changes import Changes
 from pic.planning.classification import Action, classify
 from pic.planning.decision_log import FullDecisionLog
+from pic.planning.hosts.effective_access import is_replaced
 from pic.planning.sources import files as file_notices
 from pic.planning.sources import secret_names
 from pic.report.plans.review import Review
@@ -32,6 +33,9 @@ _UNKNOWN = (
     "This review compares files only, and cannot know what else the cluster and Pangolin have."
 )
 _WITHOUT_SETTINGS = "the branch changes it, and its effect depends on settings that pic cannot use"
+_MAY_HOLD_REMOVAL = (
+    "The deployment may hold a removal, if the host has something from Pangolin's dashboard."
+)
 _NO_HOSTS = "Neither side has a host for pic."
 _NOTHING_SURVIVES = "If the stack has no other {}, a deployment needs an approval to remove these."
 
@@ -189,6 +193,10 @@ def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:
     parts = changes, changes.records
     if not (changes.held or any(it.live_count or it.planned_count for it in parts)):
         yield _NO_HOSTS
+    # A port and an operator's object have nothing in the dashboard that pic would keep.
+    replaced = (it.live for it in changes.rewritten if is_replaced(it.resource, it.live))
+    if any(it.is_observed and not it.port for it in (*changes.removed, *replaced)):
+        yield _MAY_HOLD_REMOVAL
     if changes.no_host_survives:
         yield _NOTHING_SURVIVES.format("hosts")
     elif changes.no_record_survives:

@@ -29,6 +29,24 @@ def test_it_names_what_is_added_removed_and_opened(repo, target):
     assert repo.changes(target) == {"created": ["shop"], "removed": ["blog"], "held": ["admin"]}
 
 
+@pytest.mark.parametrize(
+    ("blog", "target", "may_hold"),
+    [
+        (ingress("shop"), "pangolin-api", True),
+        (ingress("blog", visibility="private"), "pangolin-api", True),
+        (ingress("blog", sso="true"), "pangolin-api", False),
+        (ingress("shop"), "pangolin", False),
+    ],
+    ids=["removed", "replaced", "updated", "with an operator"],
+)
+def test_it_says_that_the_deployment_may_hold_a_removal(repo, blog, target, may_hold):
+    repo.write("deploy/blog.yaml", blog)
+
+    words = " ".join(repo.diff(f"--config=targets={target}").out.split())
+
+    assert words.count("The deployment may hold a removal") == may_hold
+
+
 @both_targets
 def test_old_problems_and_moved_files_are_no_news(repo, target):
     repo.write("deploy/broken.yaml", ingress("broken", sso="perhaps"))
