@@ -57,6 +57,13 @@ _VARIABLE = re.compile(
 _LONGEST = 80
 
 
+def enumerated(words: Sequence[str]) -> str:
+    """Return at least one word as a part of a sentence, such as "a, b and c"."""
+    if len(words) == 1:
+        return words[0]
+    return f"{', '.join(words[:-1])} and {words[-1]}"
+
+
 def duration(seconds: int) -> str:
     """Return a length of time in the largest unit of which it has two."""
     for size, unit in ((86_400, "days"), (3_600, "hours"), (60, "minutes")):

@@ -348,6 +348,27 @@ def header_lines(rows: object) -> tuple[str, ...]:
     )
 
 
+@frozen
+class HeaderNames:
+    """The headers that a host sets, without their values, which may be secrets.
+
+    Attributes:
+        host: Whether it sets the Host header, which Pangolin keeps apart from the others.
+    """
+
+    request: tuple[str, ...] = ()
+    response: tuple[str, ...] = ()
+    host: bool = False
+
+
+NO_HEADERS = HeaderNames()
+
+
+def header_names(lines: Iterable[str]) -> tuple[str, ...]:
+    """Return the name of each header in lines such as `X-Stage: blue`."""
+    return tuple(line.partition(":")[0] for line in lines)
+
+
 def header_rows(headers: Iterable[str]) -> list[dict[str, str]]:
     """Return lines as maps with name and value."""
     parts = (line.partition(": ") for line in headers)

@@ -126,6 +126,8 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         roleIds=list(entry.role_ids),
         unmanaged=unmanaged.as_json(entry.unmanaged),
         withheld=entry.withheld,
+        closed=entry.closed,
+        reopened=entry.reopened,
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,

@@ -300,7 +300,8 @@ class Verdict(StrEnum):
 
     WEAKENED: The host would lose its login or its access block.
     MOVED: The host would move to another namespace, or its tunnel to one in another namespace.
-    REMOVED: The host would be removed, and pic has removed too many within the window.
+    REMOVED: The host would be removed, but it has something that pic cannot make again, its source
+        may still arrive, or pic has removed too many within the window.
     OUTSIDE: The host would be removed because pic:namespaces does not list its namespace any more.
     RETARGETED: The host would lead to another tunnel, address or port, together with many others.
     SHADOWING: A new host or record would take the name of a server that pic depends on.

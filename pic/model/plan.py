@@ -19,7 +19,7 @@ from typing import ClassVar, Protocol
 
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access import NO_ACCESS, NO_HEADERS, Access, HeaderNames
 from pic.model.backends import Backend
 from pic.model.files import FilesRead
 from pic.model.host_kinds import OF_OPERATOR, HostKind
@@ -296,6 +296,8 @@ class LiveResource(HostOrPort):
         lock_ids: The id of its password, PIN code and basic authentication, by lock.
         offered: Whether others made it, and `pic:takeOver` names its host.
         refusal: Why pic does not take it over, although `pic:takeOver` names its host; else empty.
+        headers: The headers that it sets, whoever has added them; none unless `routing` is read.
+        read_failure: Why Pangolin failed to show a part of it that the key may read; else empty.
         kind: What its target makes of a host, and the words for that.
         is_observed: Whether pic has read what is in force, which only administrators can change.
             Otherwise it knows only what an object asks for, and tenants may have edited that.
@@ -316,6 +318,8 @@ class LiveResource(HostOrPort):
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     offered: bool = False
     refusal: str = ""
+    headers: HeaderNames = NO_HEADERS
+    read_failure: str = ""
 
     kind: ClassVar[HostKind] = OF_OPERATOR
     is_observed: ClassVar[bool] = False
@@ -671,6 +675,9 @@ class Plan:
         unread: The targets of which it knows nothing, or not enough.
         asked: The access as code that the sources of each host ask for, if a change of it waits.
         held_earlier: The held changes with the digests that earlier releases printed for them.
+        at_stake: The hosts for which the guard has to know all that their deletion would lose.
+        closing: The open hosts that pic closes in place of removing them, unless their deletion is
+            approved. Each has the version of its entry in the register.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -688,6 +695,8 @@ class Plan:
     unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
     held_earlier: tuple[Held, ...] = field(default=(), compare=False)
+    at_stake: frozenset[str] = field(default=frozenset(), compare=False)
+    closing: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
     def hosts(self) -> set[str]:

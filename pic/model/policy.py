@@ -95,6 +95,7 @@ class AccessPolicy:
         managed: The parts that pic sets.
         remembered: The parts that pic has not asked for. They are as the register has them.
         unknown: Why pic failed to read a part. The part then has what pic remembers, or nothing.
+        unlistable: Those of the unknown parts that the API key may not list.
     """
 
     enabled: bool = True
@@ -115,6 +116,7 @@ class AccessPolicy:
     managed: frozenset[Part] = frozenset()
     unknown: Mapping[Part, str] = field(default_factory=dict)
     remembered: frozenset[Part] = frozenset()
+    unlistable: frozenset[Part] = field(default=frozenset(), compare=False)
 
     @property
     def locks(self) -> dict[Part, str]:

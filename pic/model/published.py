@@ -9,7 +9,7 @@ from dataclasses import field
 from enum import IntEnum
 
 from pic.core.frozen import frozen
-from pic.model.access import NO_ACCESS, Access, AccessRule
+from pic.model.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
 from pic.model.backends import Backend
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import HostOrPort
@@ -180,6 +180,7 @@ class Detail:
         role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
         forwarding: How a report words each setting that changes requests, by Pangolin's field.
         disabled_rules: The rules that are not in force. They are read only if pic sets the rules.
+        headers: The headers that the resource sets, whoever has added them.
     """
 
     enabled: bool
@@ -193,6 +194,7 @@ class Detail:
     user_ids: frozenset[str] = frozenset()
     forwarding: Mapping[str, str] = field(default_factory=dict)
     disabled_rules: tuple[AccessRule, ...] = ()
+    headers: HeaderNames = NO_HEADERS
 
 
 class DetailLevel(IntEnum):
@@ -234,6 +236,7 @@ class HostReading:
         policy: Who gets in; None if Pangolin has rejected the question.
         detail: None in that case too, and below `DetailLevel.SETTINGS`.
         problem: Why pic does not know who passes; empty if it does.
+        failure: Why Pangolin did not answer a request that the key may send; empty if it did.
     """
 
     question: Question
@@ -241,6 +244,7 @@ class HostReading:
     policy: AccessPolicy | None = None
     detail: Detail | None = None
     problem: str = ""
+    failure: str = ""
 
     def answers(self, question: Question) -> bool:
         """Say whether it has all that a question asks for."""

@@ -96,14 +96,15 @@ class HostEntry(HostOrPort):
         since: When this entry began.
         serial: Rises whenever this entry changes.
         gone: When pic noticed that the host is gone; empty while it is exposed.
-        gone_by: Who removed it; None while it is exposed.
+        gone_by: Who removed or closed it; None while it is exposed.
         spec_hash: A hash of the deployed backends and access, which Pangolin's list does not show.
             It is empty for an object of an operator.
         access: What pic has set of access as code.
         tenants: The namespaces that own it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
         role_ids: The id of each role in `access`, since names can change; empty if unknown.
-        unmanaged: The protection that others had set when pic last read the host.
+        unmanaged: The protection that others had set when pic last read the host. It also has a
+            login or rules of theirs that a hold has copied into `sso` or `access`.
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
@@ -115,6 +116,10 @@ class HostEntry(HostOrPort):
         proxy: None if it leads to no proxy, or an earlier release has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
             annotation `sso`. Only the words of a hold depend on it.
+        closed: When pic blocked the host in place of deleting it; empty if it has not. The entry
+            is then as it was before, and `gone_by` says who would have removed the host.
+        reopened: Whether its last write was to lift that block. It matters only as long as that
+            write is unconfirmed.
     """
 
     host: str
@@ -142,6 +147,13 @@ class HostEntry(HostOrPort):
     held: tuple[str, ...] = ()
     proxy: ProxyEntry | None = None
     login_by_default: bool = False
+    closed: str = ""
+    reopened: bool = False
+
+    @property
+    def is_blocked_by_guard(self) -> bool:
+        """Whether pic blocks the host during a hold. `block_access` does not have that block."""
+        return self.withheld or bool(self.closed)
 
     @property
     def declared(self) -> AccessPolicy:
@@ -269,6 +281,11 @@ class Register:
         """The digits of its ConfigMaps that could be read."""
         return (*self.buckets, *((ORGANISATION,) if self.known else ()))
 
+    def is_from_elsewhere(self, digit: str, cluster_id: str) -> bool:
+        """Say whether a bucket was written in another cluster; False if either id is unknown."""
+        written_in = self.buckets[digit].cluster_id
+        return bool(written_in and cluster_id) and written_in != cluster_id
+
     def by_bucket(self) -> dict[str, list[AnyEntry]]:
         """Return the entries of each bucket that has any, by its digit; hosts come first."""
         buckets: dict[str, list[AnyEntry]] = {}
@@ -286,6 +303,7 @@ class StateMemory:
         serials: The serial of each bucket that the last deployment wrote, by its digit.
         carried: The whole entries of the buckets that the register lacks, or has in an older form.
         moving: The digits of the buckets that the state has in another namespace.
+        of_old_cluster: The digits of those that it has from another cluster.
     """
 
     hosts: tuple[HostEntry, ...] = ()
@@ -293,6 +311,7 @@ class StateMemory:
     serials: Mapping[str, int] = field(default_factory=dict)
     carried: Register = field(default_factory=Register)
     moving: frozenset[str] = frozenset()
+    of_old_cluster: frozenset[str] = frozenset()
 
 
 @lru_cache(maxsize=16384)  # a run asks several times for each host

@@ -4,11 +4,12 @@ A resource that is deleted takes such protection with it. Only this memory lets 
 return of its host. Roles, users and share links only let visitors in, so they are not kept.
 """
 
+from collections.abc import Iterator
 from typing import Any
 
 from pic.core.json_values import Raw, integer, sequence, text
-from pic.model.access import rule
-from pic.model.policy import OPEN, SECRETS, AccessPolicy, Part
+from pic.model.access import LOCKS, rule
+from pic.model.policy import OPEN, SECRETS, WORDS, AccessPolicy, Part
 
 # Longer lists count as unknown, so that nobody can fill the register from the dashboard.
 MOST = 20
@@ -38,6 +39,20 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
         **locks,
     )
     return OPEN if kept == OPEN else kept
+
+
+def in_words(policy: AccessPolicy) -> Iterator[str]:
+    """Yield each protection of a policy without its value, such as "its share links (2)"."""
+    if policy.sso:
+        yield "its login (sso)"
+    for lock in policy.locks:
+        yield f"its {LOCKS[lock]}"
+    if policy.certificate:
+        yield "its requirement of a client certificate"
+    for part, word in WORDS.items():
+        if values := getattr(policy, part):
+            count = values if isinstance(values, int) else len(values)
+            yield f"its {word} ({count})"
 
 
 def as_json(policy: AccessPolicy) -> dict[str, object]:

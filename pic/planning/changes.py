@@ -264,6 +264,9 @@ class Changes:
         collected: The hosts whose object Kubernetes has deleted since the last deployment.
         failed: Why the last attempt at one of these changes failed, by host or record.
         record_versions: The version of the register's entry of each removed record, by its id.
+        closing: The hosts that pic closes in place of removing them, unless their deletion is
+            approved. Each has the version of its entry.
+        closed_count: How many of the live hosts an earlier run has closed.
     """
 
     stack: str
@@ -292,6 +295,8 @@ class Changes:
     collected: tuple[HostEntry, ...] = field(default=(), compare=False)
     failed: Mapping[str, str] = field(default_factory=dict, compare=False)
     record_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
+    closing: Mapping[str, str] = field(default_factory=dict, compare=False)
+    closed_count: int = field(default=0, compare=False)
 
     @property
     def rewritten(self) -> tuple[Update | Move, ...]:
@@ -340,7 +345,10 @@ class Changes:
         what was created again. If all hosts go but not all records, only the hosts count. If all
         records go but not all hosts, only the records count.
         """
-        hosts = [[live.host, *live.key, live.uid] for live in self.removed]
+        removed = (it for it in self.removed if it.host not in self.closing)
+        hosts = [[live.host, *live.key, live.uid] for live in removed]
+        # A closed host keeps its uid when it opens again, so its version has to stand in.
+        hosts += [[host, self.closing[host]] for host in sorted(self.closing)]
         records = [
             [live.host, live.ip, self.record_versions.get(record_id(live), "")]
             for live in self.records.removed
@@ -363,6 +371,9 @@ class Changes:
             "moved": [[move.live.host, *move.live.key, *move.resource.key] for move in self.moved],
             "weakened": [[weakening.host, weakening.field] for weakening in self.weakened],
         }
+        # Those releases removed such a host, so none of their digests lifts a refusal to close it.
+        if self.closing:
+            content["closing"] = dict(self.closing)
         # Without removed records the key is absent, so a digest does not depend on whether Pi-hole
         # is a target.
         if self.records.removed:
@@ -448,6 +459,10 @@ def between(
         unread=plan.unread,
         # The hosts that Kubernetes has deleted together with their sources since the last run.
         collected=change_reasons.collected(plan, memory.stored, snapshot.live),
+        closing=plan.closing,
+        closed_count=sum(
+            bool(it.closed and inventory.ours_for(it.host)) for it in memory.register.hosts.values()
+        ),
         # A version is the time at which the entry began, and a number that rises with each change.
         record_versions={
             name: f"{entry.since}/{entry.serial}"

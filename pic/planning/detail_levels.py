@@ -109,8 +109,8 @@ class _PlannedHosts:
         in).
         """
         planned = self._resources.get(live.host)
-        if live.offered:
-            # Others made it, and `pic:takeOver` offers it to pic, which reports what it keeps.
+        if live.offered or live.host in self._plan.at_stake:
+            # pic reports all that a take-over keeps, and all that a deletion would lose.
             return DetailLevel.WHOLE
         gets_sso = planned and planned.spec.http.sso and not live.policy.sso
         if gets_sso and live.policy.emails is not None:

@@ -189,7 +189,7 @@ def next_steps(
         "  - If a blueprint has one of these hosts, take the host out of it. Otherwise Pangolin",
         "    creates a second resource for the host.",
         "  - Commit the manifests with your others, above all if Flux, Argo CD or Helm manages the",
-        "    objects. Once a host has moved, pic deletes it if its annotations are reverted.",
+        "    objects. Once a host has moved, it goes offline if its annotations are reverted.",
         *(f"  - {it}" for key, it in _CAVEATS.items() if key in found.settings),
     ]
     if is_new and any(it.outcome is Movability.MANAGED for it in found.resources):

@@ -268,6 +268,8 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         proxy=_proxy(map_field(value, "proxy")),
         last_move=_last_move(map_field(value, "lastMove")),
         held=_words(value, "held"),
+        closed=text(value.get("closed")),
+        reopened=value.get("reopened") is True,
     )
 
 
@@ -309,7 +311,9 @@ def _records(host: str, value: Raw) -> Iterator[RecordEntry]:
 
 
 def _gone_by(value: Raw) -> GoneBy | None:
-    return GoneBy(text(value.get("goneBy"))) if value.get("gone") else None
+    if value.get("gone") or value.get("closed"):
+        return GoneBy(text(value.get("goneBy")))
+    return None
 
 
 def data(register: Register) -> dict[str, dict[str, str]]:

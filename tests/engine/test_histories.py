@@ -10,7 +10,7 @@ import pytest
 
 from tests.engine.history_sites import WAYS, open_site
 from tests.histories import choosing, replaying
-from tests.histories.steps import Apply, Create, Edit, Lose, RenameHost, Up
+from tests.histories.steps import Apply, Create, Delete, Edit, Kill, Lose, RenameHost, Up
 from tests.histories.world import World
 
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
@@ -57,6 +57,25 @@ def test_a_take_over_and_a_renamed_host_wait_for_their_approvals(plane, tools, w
             world.do(step)
     assert not world.violations, replaying.account(world)
     assert world.counts["held weakened"] == 2, replaying.account(world)
+
+
+@pytest.mark.parametrize("way", ["pulumi up", "component", "watcher"])
+def test_a_host_with_additions_is_closed_and_opens_again_also_after_a_kill(plane, tools, way):
+    additions = [Edit("a", it, value=True) for it in ("password", "link", "header")]
+    with open_site(way, plane, tools) as site:
+        world = World(site)
+
+        def after(*history):
+            for step in history:
+                world.do(step)
+            assert not world.violations, replaying.account(world)
+            return world.referee.sights["a"]
+
+        before = after(Apply("red/c"), Apply("red/a"), Up(), *additions)
+        closed = after(Delete("red/a"), Up())
+        assert (len(closed.lives), closed.visits) == (1, set()), replaying.account(world)
+        # The register is written by now, and the block is not yet lifted.
+        assert after(Apply("red/a"), Kill(0), Up(), Up()) == before, replaying.account(world)
 
 
 def test_a_block_that_a_refresh_has_put_into_the_state_stays(plane, tools):

@@ -516,6 +516,7 @@ class Chooser:
         if self._has_operator:
             return self._random.choice(("sso", "blocked")), self._chance(0.3)
         often = {"password": 4, "whitelist": 3, "rules": 3, "blocked": 3, "sso": 2, "applyRules": 2}
+        often |= {"link": 2, "header": 2}
         part = self._weighted(dict.fromkeys(PARTS, 1) | often)
         return part, self._random.choice(PARTS[part])
 

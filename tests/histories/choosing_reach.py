@@ -21,6 +21,7 @@ _PROTECTIONS = (
     *(("blocked", True), ("whitelist", ("eve@example.org",)), ("certificate", True)),
     ("rules", ("allow cidr 10.0.0.0/8", "deny path /*")),
     ("rules", ("deny path /admin/*",)),
+    *(("link", True), ("header", True)),
 )
 _AT_PROXY = {"proxy": 6, "login": 22, "sibling": 18, "consent": 16}
 _AT_PROXY |= {"one_cause": 4, "vouch": 6, "switch_off": 4}
@@ -123,9 +124,27 @@ class ReachChooser(Chooser):
             coming += [self._apply("red/a", {}), Up(acknowledge=old)]
         part, value = self._part() if self._has_operator else self._random.choice(_PROTECTIONS)
         coming += self._some(0.8, steps.Edit(old, part, value), *self._some(0.5, Up()))
-        coming += [steps.RenameHost("red/a", new), *self._bad_luck(), Up()]
+        coming += [*self._renaming(old, new), *self._bad_luck(), Up()]
         coming += self._some(0.5, self._random.choice((Up(), steps.Status())))
         return self._then(*coming, *self._some(0.5, Up(acknowledge=new)))
+
+    def _renaming(self, old, new):
+        """Return the steps of a rename, whose old name may leave runs before the new one comes."""
+        renaming = steps.RenameHost("red/a", new)
+        between = [*self._bad_luck(), Up(), *self._some(0.3, Up(acknowledge=old))]
+        between += self._some(0.2, steps.Pause(25))
+        match self._weighted({"at once": 3, "refused": 2, "away": 1}):
+            case "refused":
+                others = tuple(steps.full_name(it) for it in steps.WORDS if it != new)
+                policy = {"red": others, "blue": ("*.example.com",)}
+                allowed = dict.fromkeys(steps.NAMESPACES, ("*.example.com",))
+                refusing, allowing = (steps.Set({"hostPolicy": it}) for it in (policy, allowed))
+                return [refusing, renaming, *between, allowing]
+            case "away":
+                returning = self._apply("red/a", self._ingresses.get("red/a", {}))
+                return [steps.Delete("red/a"), *between, renaming, returning]
+            case _:
+                return [renaming]
 
     def _public(self, ingress, kind):
         """Return the steps that make `a` public, with a filter on one of its routes."""

@@ -1,5 +1,6 @@
 """Reads the rows of the simulated Pangolin, and changes them as its dashboard would."""
 
+import json
 import re
 from copy import deepcopy
 from typing import NamedTuple
@@ -26,10 +27,12 @@ PARTS = {
     "rule": ("allow path /*", "deny cidr 10.0.0.0/8"),
     "applyRules": (False, False, True),
     "link": (True, False),
+    "header": (True, True, False),
     "client": (True, False),
     "certificate": (True, True, False),
     "policy": ("login", "open", None),
 }
+HEADER_VALUE = "Bearer made-up"
 _ADDRESS = "172.16.0.9"
 # The addresses that pic never writes, since it gives each Service its full name.
 _BY_HAND = re.compile(rf"{_ADDRESS}|{CLUSTER_ADDRESS}|\.red(\.svc)?[':]")
@@ -44,6 +47,7 @@ class Live(NamedTuple):
         backends: The namespaces that it leads to; `hand` for an address of the administrator.
         targets: Its sites, addresses and ports.
         is_shared: Whether it is under a shared policy.
+        headers: The names of the headers that it sets in requests.
     """
 
     key: tuple
@@ -52,6 +56,7 @@ class Live(NamedTuple):
     backends: frozenset
     targets: frozenset
     is_shared: bool = False
+    headers: frozenset = frozenset()
 
 
 def lives(store, host):
@@ -91,9 +96,11 @@ def _public(store, row):
     rows = (it for it in store.targets_of(number) if it["enabled"])
     targets = frozenset((it["siteId"], it["ip"], it["port"]) for it in rows)
     is_shared = row["resourcePolicyId"] is not None
-    return Live(
-        (False, number), door, stack_in(row["niceId"]), backends(targets), targets, is_shared
-    )
+    # A row that a test has put straight into the store may have its headers as JSON.
+    listed = json.loads(row["headers"]) if isinstance(row["headers"], str) else row["headers"]
+    headers = frozenset(it["name"] for it in listed or ())
+    stack = stack_in(row["niceId"])
+    return Live((False, number), door, stack, backends(targets), targets, is_shared, headers)
 
 
 def _private(row):
@@ -254,6 +261,8 @@ def _edit_resource(store, row, part, value):
     number = row["resourceId"]
     if part == "blocked":
         row["blockAccess"] = value
+    elif part == "header":
+        row["headers"] = [{"name": "Authorization", "value": HEADER_VALUE}] if value else None
     elif part == "policy":
         store.attach(number, value and store.policy(sso=value == "login"))
     elif part == "link":

@@ -1,8 +1,8 @@
 """Names each case in which the referee lets a broken invariant pass, with the reason.
 
 docs/safety.md lists them, each with its name as an anchor. Its other exceptions are beyond what
-the referee forbids, such as objects that a stack does not read, further routes that a proxy serves,
-and the new resource of a host that changes between public and private.
+the referee forbids, such as objects that a stack does not read, and further routes that a proxy
+serves.
 """
 
 from enum import Enum
@@ -14,18 +14,14 @@ class Excuse(Enum):
     SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
     REPAIRED = (1,), "pic may undo an edit in the dashboard of a part that it sets."
-    EXPIRED = (
-        (1, 9),
-        "A host is forgotten 30 days after it went, or earlier in pic:ephemeral. A new name"
-        " inherits nothing if pic refuses it in the run that removes the old one.",
-    )
+    EXPIRED = (1, 9), "A host is forgotten 30 days after it went, or earlier in pic:ephemeral."
     NEVER_READ = (
-        (1, 4),
+        (1, 4, 10),
         "pic cannot remember or report protection from the dashboard that it has not read: no list"
         " shows rules, members or a block, and the key may lack the action.",
     )
     MEMORY_LOST = (
-        (1, 2, 3, 4, 7),
+        (1, 2, 3, 4, 7, 10),
         "With the register lost or unreadable, pic forgets used digests, held changes and the"
         " hosts that are gone, and may not know which protection it has set, who may close a"
         " contested host, or for whom to reserve one.",

@@ -32,8 +32,8 @@ def limit(verdict, settings, count):
 class Holds:
     """Knows which changes the last report has called held, and which have an approval."""
 
-    def __init__(self, tenants):
-        self._tenants = tenants
+    def __init__(self, tenants, closed):
+        self._tenants, self._closed = tenants, closed
         # By stack and host. An approval lasts until a run is complete.
         self._held, self._approved = defaultdict(dict), defaultdict(set)
         # The ledger of each host as it would be if all limits were 0.
@@ -61,7 +61,8 @@ class Holds:
         for offer in offers:
             if offer.verdict == "moved" and record.owner in (offer.owner, ""):
                 record.may_move = record.is_moving = True
-            if offer.verdict in ("weakened", "moved"):
+            # A host that turns private is held as `removed`, if its old resource has to wait.
+            if offer.verdict in ("weakened", "moved", "removed"):
                 record.grant(offer.asks)
         self._strict[case.host] = replace(record, granted=[*record.granted])
         self._held[key] = {
@@ -161,6 +162,9 @@ class Holds:
             return
         # Whatever is still asked for is closed, moved or made anew.
         if case.asks:
+            return
+        # It has counted when pic closed it.
+        if case.host in self._closed:
             return
         if owner not in (settings["namespaces"] or NAMESPACES):
             yield "outside"

@@ -19,6 +19,8 @@
 9. Without an approval, strangers reach nothing new when a host is taken over or renamed, and no
    login of a proxy vanishes unseen. Nothing of that is held without a cause. `take_overs`,
    `renames` and `logins` check this.
+10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
+    manual lists the way. `hand_made` checks this.
 
 `proxies` and `tenancy` say what they mean behind a proxy. `exceptions` has the cases in which they
 do not hold.

@@ -1,5 +1,6 @@
 """Checks the eighth invariant for a deployment that could not read one of its targets."""
 
+from dataclasses import replace
 from typing import NamedTuple
 
 from pic.snapshot import register
@@ -22,6 +23,11 @@ class _Moment(NamedTuple):
     content: list
     entries: dict
     digests: set
+
+
+def _unmarked(entry):
+    """Return an entry without the mark that it gets when its bucket is stored in a new cluster."""
+    return replace(entry, held=tuple(it for it in entry.held if it != "awaited"))
 
 
 class Outages:
@@ -62,7 +68,7 @@ class Outages:
         config_maps = site.cluster.all("ConfigMap", self._registers.namespace)
         for stack, found in register.read(config_maps).items():
             of_target = found.records if target == "pihole" else found.hosts
-            entries |= {(stack, short_name(name)): it for name, it in of_target.items()}
+            entries |= {(stack, short_name(name)): _unmarked(it) for name, it in of_target.items()}
         held = [(short_name(it["host"]), it.get("digest")) for it in document.get("held", ())]
         digests = {(host, digest) for host, digest in held if target_of(host) == target}
         content = site.pihole.lines if target == "pihole" else site.server.writes

@@ -7,6 +7,7 @@ from tests.histories import dashboard, doors, invariants, serving
 from tests.histories.asks import Ask, is_strict
 from tests.histories.doors import HAND, OPEN, admitted
 from tests.histories.exceptions import Excuse
+from tests.histories.hand_made import HandMade
 from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
@@ -38,7 +39,8 @@ class Referee:
         self.tenancy = Tenancy(server, tenants, self)
         self.strays = Strays(tenants, self)
         self.take_overs = TakeOvers(server, tenants, self)
-        self.elsewhere, self.holds = {}, Holds(tenants)
+        self.hand_made = HandMade(tenants, self)
+        self.elsewhere, self.holds = {}, Holds(tenants, self.hand_made.closed)
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
         # By stack and host: what was asked for and what was live when a run left a held host down.
@@ -78,6 +80,7 @@ class Referee:
         """Note what the administrator has done."""
         before, self.sights = self.sights, self._look(self._server.routes)
         for host, record in self.records.items():
+            self.hand_made.edited(host, before[host], self.sights[host])
             if before[host] != self.sights[host]:
                 self.holds.edited(host)
                 self._closable.add(host)
@@ -204,6 +207,7 @@ class Referee:
                 self._spoiled.add((host, False))
             if old != new:
                 self.report(6, host, invariants.destroyed(case, old, new, self._made))
+                self.report(10, host, self.hand_made.lost(case, old, new))
                 self.report(1, host, invariants.opened(case, old, new))
                 self.report(3, host, invariants.crossed(case, old, new))
                 self._follow(case, old, new)

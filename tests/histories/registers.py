@@ -68,6 +68,16 @@ class Registers:
         if is_lost or self._has_moved(stack):
             self.forget(stack, "both" if stack in self._stateless else "register")
 
+    def rebuild(self, stack, restored):
+        """Lose what a new cluster does not restore. No host is known to have a source there."""
+        lost = {"": "both", "register": "state", "state": "register", "refreshed state": "register"}
+        if restored in lost:
+            self.lose(stack, lost[restored])
+        if restored == "refreshed state":
+            self._site.refresh_register(stack)
+            self.forget(stack, "both")
+        self._referee.strays.lost(stack)
+
     def forget(self, stack, what):
         self._referee.lost(stack, what)
         self._referee.tenancy.lost()

@@ -35,12 +35,18 @@ class Renames:
         self._tenants, self._referee = tenants, referee
         # By host: its sources after the last complete run, and the host that it replaces.
         self._sources, self._old = {}, {}
+        # By host: how it was when its sources left it, until they have another host.
+        self._left_behind = {}
+        # By host: the sources and the door that it has last had.
+        self._last = {}
         self._is_anything_protected = False
 
     def paused(self, hours):
         if hours >= 30 * 24:
             self._referee.excused[Excuse.EXPIRED] += len(self._old)
+            # pic forgets only the hosts that are gone, and not those that it has closed.
             self._old.clear()
+            self._left_behind.clear()
 
     def _asking(self, host):
         return frozenset(map(self._tenants.source, self._tenants.asking(host)))
@@ -57,14 +63,19 @@ class Renames:
                 or bool(case.settings.get("defaultLogin"))
                 or any(it.is_flawed for it in case.asks)
             )
-            old, live = self._left(case, sights[host]), case.live(sights[host])
+            old = self._left_or_gone(case, sights[host])
+            if live := case.live(sights[host]):
+                self._last[host] = (
+                    {*case.record.sources},
+                    live.door.but(blocked=False, enabled=True),
+                )
+            sources, door = self._last.get(host, (set(), OPEN))
             for new in (it for it in WORDS if not sights[it].lives):
                 if old and old.sources & self._asking(new):
                     self._old[new] = old
                 # pic may know a source that the host has had only with a flaw.
-                is_renamed = case.record.sources & self._asking(new) and not self._asking(host)
-                if live and is_renamed:
-                    self._inherit(cases[new], live.door)
+                if sources & self._asking(new) and not case.asks:
+                    self._inherit(cases[new], door)
         # Each of these holds shows the access that the new host would get.
         approved = {it.host for it in offers if it.verdict in ("weakened", "moved", "shadowing")}
         for host, old in [*self._old.items()]:
@@ -75,6 +86,21 @@ class Renames:
         """While another login is held for a new name, it has the login of the old one."""
         if not admitted(door) & STRANGERS:
             case.record.granted.append(door)
+
+    def _left_or_gone(self, case, sight):
+        """Return a host that its sources have left for no other yet; otherwise None."""
+        host, sights = case.host, self._referee.sights
+        if old := self._left(case, sight):
+            self._left_behind[host] = old
+        old = self._left_behind.get(host)
+        if old is None:
+            return None
+        # A further host of these sources is then a second name, and no rename.
+        has_successor = any(sights[it].lives and old.sources & self._asking(it) for it in WORDS)
+        if has_successor or self._asking(host) or case.record.lost or not case.record.approved:
+            del self._left_behind[host]
+            return None
+        return old
 
     def _left(self, case, sight):
         """Return a live host that nothing asks for any more; otherwise None."""
@@ -108,10 +134,6 @@ class Renames:
             held = result.held.get(full_name(host), ())
             if old := self._old.get(host):
                 referee.report(9, host, self._opened(old, sight))
-                # pic recognises a new name only in the run that removes the old one.
-                is_late = referee.is_gone(old.host) and not (sight.lives or held)
-                if case.record.excuse(Excuse.EXPIRED, applies=is_done and is_late):
-                    del self._old[host]
             if "weakened" in held and not (case.record.was_served or self._is_anything_protected):
                 referee.report(9, host, [("a new host is held without a cause", f"{case.asks}")])
             if is_done and case.live(sight) and not held and case.asks:

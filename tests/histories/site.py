@@ -56,6 +56,12 @@ class Result:
         heading = rf"! {re.escape(host)} +(?:{'|'.join(reasons)})\b.*\n"
         return re.findall(rf"{heading} +(.*)", self.out + self.err)
 
+    def meanwhile(self, host):
+        """Return the printed lines that say what becomes of a host while its removal is held."""
+        block = rf"! {re.escape(host)} +would be removed\n((?: {{6}}.*\n)*)"
+        lines = "".join(re.findall(block, self.out + self.err)).splitlines()
+        return [it.strip() for it in lines if it.strip().startswith("For now")]
+
     def with_report(self, report):
         """Add what `pic up --report` has written."""
         self.report = report
@@ -107,8 +113,17 @@ class Site:
             if it["metadata"]["name"].startswith(f"pic-{stack}-"):
                 self.delete("ConfigMap", namespace, it["metadata"]["name"])
 
-    def rebuild(self, *, new_id):
+    def refresh_register(self, stack):
+        """Take the ConfigMaps out of a state, as a refresh does in a cluster that lacks them."""
+        if stack in self.states:
+            self.states[stack] = [it for it in self.states[stack] if "ConfigMap" not in it["type"]]
+
+    def rebuild(self, *, new_id, restores=False):
+        """Replace the cluster. With `restores`, its ConfigMaps come back from a backup."""
+        backup = {key: it for key, it in self.cluster.objects.items() if key[0] == "ConfigMap"}
         self.cluster.rebuild(shows_id=new_id)
+        for key, body in backup.items() if restores else ():
+            self.put(*key, body)
         if new_id:
             self.settings["clusterId"] = self.pihole.cluster_id = self.cluster.id
 

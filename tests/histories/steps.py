@@ -526,20 +526,24 @@ class Lose(Step):
 
 @step
 class Rebuild(Step):
-    """Replace the cluster, and lose the registers and the states with it. The targets stay.
+    """Replace the cluster, and lose the registers and the states unless they are restored.
 
-    The new cluster has all objects with new uids, but no source until a later step applies it.
+    The targets stay. The new cluster has all objects with new uids, but no source until a later
+    step applies it.
 
     Attributes:
         new_id: Whether `pic:clusterId` gets the id of the new cluster, so that the records in
             Pi-hole are those of another one. Otherwise it keeps the old id, which pic trusts
             since it may not read `kube-system`.
+        restored: `register`, `state`, `both`, or a `refreshed state`, which has lost its copy of
+            the register. The cluster then gets its new id, since only that tells it from the old.
     """
 
     new_id: bool = False
+    restored: str = ""
 
     def details(self):
-        return ["new id"] * self.new_id
+        return ["new id"] * self.new_id + [f"with {self.restored}"] * bool(self.restored)
 
 
 @step

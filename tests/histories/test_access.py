@@ -103,7 +103,8 @@ def test_a_host_that_had_protection_from_the_dashboard_does_not_return_public(
     stack, part, value, settings
 ):
     stack.up(Set(settings), Apply("red/a"), Apply("red/b"))
-    stack.up(Edit("a", part, value), Delete("red/a"))
+    stack.up(Edit("a", part, value), Delete("red/a"), code=8)
+    stack.up(acknowledge="a")
 
     for hours in (29 * 24, 1):
         stack.up(Pause(hours), Apply("red/a"), code=8)
@@ -127,7 +128,8 @@ def test_the_protection_of_a_host_that_is_gone_is_remembered_for_30_days(stack, 
 @pytest.mark.parametrize(("part", "value"), [("roles", ("Devs",)), ("link", True)])
 def test_a_host_that_returns_with_fewer_ways_in_does_not_wait(stack, part, value):
     stack.up(Apply("red/a", SSO), Apply("red/b"))
-    stack.up(Edit("a", part, value), Delete("red/a"))
+    stack.up(Edit("a", part, value), Delete("red/a"), code=8)
+    stack.up(acknowledge="a")
     stack.up(Apply("red/a", SSO))
     assert stack.reach() == "login"
 

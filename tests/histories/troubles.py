@@ -43,7 +43,8 @@ def _with_rebuild(random, history):
     runs = [at for at, it in enumerate(history) if isinstance(it, Up)]
     cut = random.choice(runs[: len(runs) // 2 + 1]) + 1
     before, after = history[:cut], history[cut:]
-    rebuild = steps.Rebuild(new_id=random.random() < 0.3)
+    restored = random.choice(("", "", "", "register", "state", "refreshed state", "both"))
+    rebuild = steps.Rebuild(new_id=bool(restored) or random.random() < 0.3, restored=restored)
     news = [it for it in _sources(before) if random.random() < 0.85]
     news += [Up(), Up(), steps.Pause(random.choice((1, 25, 31 * 24)))]
     # With that setting, each of two stacks would also take the records of the other.

@@ -182,8 +182,11 @@ class World:
             return
         self._manifests.delete_sources()
         for stack in STACKS:
-            self._registers.lose(stack, "both")
-        self.site.rebuild(new_id=step.new_id)
+            self._registers.rebuild(stack, step.restored)
+        self.site.rebuild(
+            new_id=step.new_id or bool(step.restored),
+            restores=step.restored in ("register", "both"),
+        )
         self._watchers.clear()
         self._approvals.expire()
         self.referee.edited()
@@ -376,7 +379,8 @@ class World:
             for stack in STACKS:
                 self._registers.forget(stack, "both")
         referee = self.referee
-        for judge in (self.logins, self.proxies, self._renames, referee.tenancy, referee.strays):
+        of_referee = referee.tenancy, referee.strays, referee.hand_made
+        for judge in (self.logins, self.proxies, self._renames, *of_referee):
             judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
@@ -398,6 +402,7 @@ class World:
         review = cache(partial(self._document, step.stack))
         self.referee.strays.deployed(result, luck.unread, is_done=is_done)
         self.referee.take_overs.deployed(result, is_done=is_done)
+        self.referee.hand_made.deployed(result, is_done=is_done)
         self._renames.deployed(result, is_done=is_done)
         self.proxies.deployed(result, review, is_done=is_done, is_deep=step.full)
         self.logins.deployed(result, review, is_done=is_done, is_deep=step.full)

@@ -13,9 +13,8 @@ from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, mapping, text
 from pic.model.access import NO_ACCESS
-from pic.model.register import AWAITED, Register, RegisterStatus, bucket_of
+from pic.model.register import Register, RegisterStatus, bucket_of
 from pic.model.writes import NO_WRITES
-from pic.planning.ownership.other_stacks import Entry
 from pic.run.run_context import RunContext
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.snapshot import failures, register
@@ -35,6 +34,14 @@ def moving(context: RunContext, state: StackState) -> dict[str, str]:
     }
 
 
+def of_old_cluster(context: RunContext, state: StackState) -> frozenset[str]:
+    """Return the digits of the ConfigMaps in the state, if it was deployed to another cluster."""
+    copy = register.read(state.config_maps).get(context.config.label, Register())
+    if any(copy.is_from_elsewhere(it, context.snapshot.cluster_id) for it in copy.buckets):
+        return frozenset(state.buckets)
+    return frozenset()
+
+
 def carried(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
     """Return a context with the record of writes that belongs to those entries, and the entries.
 
@@ -51,11 +58,6 @@ def carried(context: RunContext, state: StackState) -> tuple[RunContext, Registe
             it.stack_id in ("", context.settings.stack_id) for it in copy.buckets.values()
         ):
             entries = _with_newer(entries, copy, newest)
-    clusters = {bucket.cluster_id for bucket in entries.buckets.values()}
-    if clusters - {"", context.snapshot.cluster_id}:
-        hosts = {name: _awaited(it) for name, it in entries.hosts.items()}
-        records = {name: _awaited(it) for name, it in entries.records.items()}
-        entries = replace(entries, hosts=hosts, records=records)
     before = context.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
@@ -73,11 +75,6 @@ def carried(context: RunContext, state: StackState) -> tuple[RunContext, Registe
         return context, entries
     every = {**context.snapshot.writes, label: replace(writes, is_stored=False)}
     return replace(context, snapshot=replace(context.snapshot, writes=every)), entries
-
-
-def _awaited(entry: Entry) -> Entry:
-    """Mark an entry of another cluster: a source that is absent here was not deleted."""
-    return replace(entry, held=(*entry.held, AWAITED))
 
 
 def _former(context: RunContext, state: StackState) -> Iterator[Raw]:

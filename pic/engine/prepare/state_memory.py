@@ -43,7 +43,8 @@ def with_state(context: RunContext, state: StackState, outputs: Raw) -> RunConte
         tuple(_records(context, state)),
         _written(outputs, state, context.config.label),
         carried,
-        frozenset(register_copy.moving(context, state)),
+        moving=frozenset(register_copy.moving(context, state)),
+        of_old_cluster=register_copy.of_old_cluster(context, state),
     )
     context = run_context.with_state_memory(context, memory)
     # The state has roles and users by their ids, and only now has the run read their names.

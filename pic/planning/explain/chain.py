@@ -299,7 +299,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
     # Pangolin itself shows the block, and the register has no block that pic has set.
-    elif live.is_observed and entry and not (entry.block_access or entry.withheld):
+    elif live.is_observed and entry and not (entry.block_access or entry.is_blocked_by_guard):
         message += ", and pic did not set the block"
         fix = "If that is not intended, remove the block in Pangolin"
         if explained.resource and not explained.resource.policy.blocked:

@@ -6,6 +6,7 @@ Begin with `judge`, which has the steps in their order:
   DNS record. `renames` gives a renamed host the entry of its old name.
 - `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
   `server_names`. `take_overs` adds those after which strangers reach more.
+- `deletions` adds the deletions that would lose what pic cannot make again, and closes their hosts.
 - `digests` gives each such change a digest, and `approvals` says which of them the user has
   approved.
 - `holds` undoes the other changes, and `hold_marks` keeps them held in later runs.

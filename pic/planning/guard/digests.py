@@ -52,7 +52,8 @@ class Digests:
         once.
         """
         subject = change.subject
-        if change.verdict in REMOVALS:
+        # A host that is still planned is replaced, so the digest covers what replaces it.
+        if change.verdict in REMOVALS and not (change.closes and subject.planned):
             # A block may reach the host while its removal is held, so access does not count.
             # A live host is identified by its uid, and any other subject by its `place`.
             live = subject.live

@@ -52,8 +52,8 @@ def after(
                 marks[name] = set(entry.held) - {INFERRED}
     for change in held:
         mark = _mark(change.verdict, request.settings)
-        # No limit applies to a change at a proxy, which has `tokens`.
-        if mark and not change.passes_in_time and not change.tokens:
+        # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
+        if mark and not (change.passes_in_time or change.tokens or change.closes):
             marks.setdefault(change.subject.id, set()).add(mark)
     # `INFERRED` marks a subject that pic knows only by its marker, and whose source may still
     # arrive. Each run sets it anew. `AWAITED` marks an entry that was copied from the old cluster,

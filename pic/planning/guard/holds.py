@@ -14,6 +14,7 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
+from pic.model.register import HostEntry
 from pic.model.widening import needing_approval, restrict, widenings
 from pic.planning.guard.subjects import (
     REMOVALS,
@@ -50,12 +51,14 @@ class PlanBuilder:
         resources: By host, like `withheld`.
         records: By their id.
         untouched: The hosts and records whose entry in the register stays exactly as it is.
+        closed: The entry of each host that is blocked in place of being deleted.
     """
 
     resources: dict[str, Resource]
     records: dict[str, Record]
     withheld: dict[str, Withheld] = field(default_factory=dict)
     untouched: set[str] = field(default_factory=set)
+    closed: dict[str, HostEntry] = field(default_factory=dict)
 
     def put(self, host: str, outcome: Hold) -> None:
         """Set the resource that the run declares for a host, and whether the host is withheld."""

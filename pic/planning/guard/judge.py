@@ -16,8 +16,16 @@ from pic.model.plan import LiveResource, Plan, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import GoneBy, Register, moment, timestamp
 from pic.planning.desired import Desired
-from pic.planning.guard import added_protection, hold_marks, refused_run, removals, widened_hosts
+from pic.planning.guard import (
+    added_protection,
+    deletions,
+    hold_marks,
+    refused_run,
+    removals,
+    widened_hosts,
+)
 from pic.planning.guard.approvals import SETTING, Approvals
+from pic.planning.guard.deletions import Deletions
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import (
@@ -31,6 +39,7 @@ from pic.planning.guard.subjects import (
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
@@ -58,6 +67,7 @@ class _Decision:
     Attributes:
         of_hosts: What the limits say about the hosts.
         of_records: The same for the DNS records.
+        deletions: What the hosts that would be deleted have to lose.
         approved: The changes that a digest of this run approves.
         held: The changes without such a digest.
         warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
@@ -67,6 +77,7 @@ class _Decision:
 
     of_hosts: Verdicts
     of_records: Verdicts
+    deletions: Deletions
     approved: Sequence[GuardedChange]
     held: Sequence[GuardedChange]
     warnings: Sequence[GuardedChange]
@@ -93,7 +104,8 @@ class _Guard:
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
-        host_verdicts, record_verdicts, need_approval = self._verdicts()
+        host_verdicts, record_verdicts, examined = self._verdicts()
+        need_approval = examined.changes
         # `offers` has the warnings about routes that a proxy exposes already.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
         approved = self._approvals.of_held(need_approval) + self._approvals.of_warnings(warnings)
@@ -104,23 +116,31 @@ class _Guard:
         # A subject that its owner has given up counts as removed until its move is approved.
         if moved := ids_of(it for it in approved if it.is_given_up):
             # An approved move is no removal, so it must not count against the other removals.
-            host_verdicts, record_verdicts, need_approval = self._verdicts(moved)
+            host_verdicts, record_verdicts, examined = self._verdicts(moved)
+            need_approval = examined.changes
         approved_digests = {self._digests.of(it) for it in approved}
         held = [it for it in need_approval if self._digests.of(it) not in approved_digests]
-        # A host that waits at its proxy and is not live gets no entry that could keep an approval.
-        waiting = ids_of(it for it in held if it.tokens and it.subject.live is None)
+        # Another namespace gets a closed host only as a new resource, in a later run.
+        deleted = ids_of(it for it in approved if it.closes)
+        held += [it for it in examined.postponed if it.subject.id in deleted]
+        # A host that waits at its proxy gets no entry that could keep an approval, if it is not
+        # live or stays closed.
+        waiting = ids_of(
+            it for it in held if it.tokens and (it.subject.live is None or it.subject.is_closed)
+        )
         in_vain = [it for it in approved if it.subject.id in waiting]
         held += [replace(it, reason=it.reason + _TOGETHER) for it in in_vain]
         approved = [it for it in approved if it.subject.id not in waiting]
         approved_ids = ids_of(approved).union(self._desired.approved_owners)
-        return _Decision(host_verdicts, record_verdicts, approved, held, warnings, approved_ids)
+        return _Decision(
+            host_verdicts, record_verdicts, examined, approved, held, warnings, approved_ids
+        )
 
-    def _verdicts(
-        self, moved: Collection[str] = ()
-    ) -> tuple[Verdicts, Verdicts, list[GuardedChange]]:
-        """Return the verdicts on hosts and on records, and all changes that need an approval.
+    def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts, Deletions]:
+        """Return the verdicts on hosts and on records, and the examination of their deletions.
 
-        `moved` has the hosts and records whose move is approved.
+        The last has all changes that need an approval. `moved` has the hosts and records whose move
+        is approved.
         """
         request = self._request
         of_hosts = Verdicts(request, self._hosts, self._desired, moved)
@@ -133,7 +153,11 @@ class _Guard:
             from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
 
             changes = take_overs.with_reach(changes, request, self._hosts)
-        return of_hosts, of_records, changes
+        return (
+            of_hosts,
+            of_records,
+            Deletions(request, self._hosts, self._desired, of_hosts, changes),
+        )
 
     def declare(self, decision: _Decision) -> PlanBuilder:
         """Return what the run declares: the desired state without the held changes.
@@ -152,10 +176,41 @@ class _Guard:
             # This records the approved routes of each host behind a proxy, and blocks hosts if
             # needed.
             self._shared_host_guard.settle(builder, decision.approved)
-        resources = {host: _with_unmanaged(it, hosts) for host, it in builder.resources.items()}
+        deletions.close(builder, request, hosts, decision.held, decision.of_hosts)
+        resources = {host: self._with_unmanaged(it) for host, it in builder.resources.items()}
         return replace(
             builder, resources=widened_hosts.supported_by_crd(request, resources, notices)
         )
+
+    def _with_unmanaged(self, resource: Resource) -> Resource:
+        """Return a resource whose `unmanaged` has the protection that others have set in Pangolin.
+
+        pic leaves such protection in place, so reports and the register count it as the host's.
+        The resource is unchanged if there is no such protection, or if pic creates or replaces the
+        live resource. `OPEN` is the policy without any protection.
+        """
+        live = self._hosts.current(resource)
+        if live is None or not effective_access.keeps(resource, live):
+            return resource
+        live_policy, declared = live.policy, resource.spec.policy
+        # If login and rules come from a policy that is `shared` in Pangolin, none of them is pic's.
+        if live_policy.shared:
+            set_by_others = replace(unmanaged.of(live_policy, OPEN), sso=live_policy.sso)
+            return replace(resource, unmanaged=set_by_others)
+        set_by_others = unmanaged.of(live_policy, declared)
+        # A hold declares a login or a `deny` from the dashboard, which no source asks for. These
+        # must not become pic's own, or pic would later delete them with the host.
+        requested = self._desired.requested_access.get(live.key)
+        asked = requested.policy if requested else OPEN
+        if declared.sso != asked.sso or declared.rules != asked.rules:
+            by_hand = hand_made.access(live, self._request.memory)
+            if by_hand.sso and declared.sso and not asked.sso:
+                set_by_others = replace(set_by_others, sso=True)
+            if rules := [
+                it for it in by_hand.rules if it in declared.rules and it not in asked.rules
+            ]:
+                set_by_others = replace(set_by_others, rules=tuple(rules[: unmanaged.MOST]))
+        return resource if set_by_others is OPEN else replace(resource, unmanaged=set_by_others)
 
     def remember(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
         """Return the register that the run writes; None if the run may not write one."""
@@ -203,6 +258,7 @@ class _Guard:
             removed_access=hosts.removed_access(builder.resources),
             marks=hold_marks.after(request, decision.held, builder, hosts, self._records),
             default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
+            closed=builder.closed,
         ).register(builder.resources, builder.records, removed_by)
 
     def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
@@ -238,6 +294,8 @@ class _Guard:
             held_earlier=tuple(
                 _as_held(it, old) for it in held_changes for old in digests.earlier(it)
             ),
+            at_stake=frozenset(decision.deletions.at_stake),
+            closing={} if request.protects_only else decision.deletions.closing,
         )
         self._approvals.report_unused(judged, notices)
         return judged
@@ -247,8 +305,7 @@ def _with_renamed_hosts(
     request: PlanRequest, desired: Desired, inventory: Inventory
 ) -> PlanRequest:
     """Return a request in whose memory each renamed host has the history of its old name."""
-    present = {host for host, it in request.memory.register.hosts.items() if not it.gone}
-    removed = present.difference(it.host for it in desired.resources)
+    removed = request.memory.register.hosts.keys() - {it.host for it in desired.resources}
     if not removed:
         return request
     from pic.planning.guard import renames  # noqa: PLC0415 - few runs need it
@@ -297,6 +354,8 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
     owner no longer asks for it, as in "is removed, and stays reserved for shop (login)".
     """
     name, live = change.subject.id, change.subject.live
+    if change.closes:
+        return change
     if name in builder.withheld and change.verdict is not Verdict.SHARED:
         fate = "blocked" if name in builder.resources else "not published"
         change = replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
@@ -307,24 +366,6 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
         # Each target has its own words for a removed host.
         fate = live.kind.removed
     return replace(change, meanwhile=f"{fate}, and stays reserved for {change.difference[0]}")
-
-
-def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
-    """Return a resource whose `unmanaged` has the protection that others have set in Pangolin.
-
-    pic leaves such protection in place, so reports and the register count it as the host's.
-    The resource is unchanged if there is no such protection, or if pic creates or replaces the live
-    resource. `OPEN` is the policy without any protection.
-    """
-    live = hosts.current(resource)
-    if live is None or not effective_access.keeps(resource, live):
-        return resource
-    live_policy = live.policy
-    # If login and rules come from a policy that is `shared` in Pangolin, none of them is pic's.
-    set_by_others = unmanaged.of(live_policy, OPEN if live_policy.shared else resource.spec.policy)
-    if live_policy.shared:
-        set_by_others = replace(set_by_others, sso=live_policy.sso)
-    return resource if set_by_others is OPEN else replace(resource, unmanaged=set_by_others)
 
 
 def _kept_live(
@@ -359,7 +400,9 @@ def _notice(change: GuardedChange) -> Notice:
     message = (
         f"{name} {_verb(change)} {old}: {change.reason}. The change is held until you approve it"
     )
-    if change.is_withheld:
+    if change.closes:
+        message = f"{name} {change.meanwhile}: {change.reason}"
+    elif change.is_withheld:
         message = f"the change to {name} is held: {change.reason}"
     reason = Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD
     return Notice(reason, change.subject.about, message, name)
@@ -394,5 +437,6 @@ def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
     if any(it.verdict is Verdict.REMOVED for it in held):
         for entries in (memory.register.hosts, memory.register.records):
             counted = removals.counted(entries.values(), memory)
-            moments += (moment(it.gone) + request.settings.removal_window for it in counted)
+            window = request.settings.removal_window
+            moments += (moment(removals.removed_at(it)) + window for it in counted)
     return timestamp(min(moments)) if moments else ""

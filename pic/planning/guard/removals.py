@@ -44,7 +44,7 @@ def beyond_limits(
         _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in names
     )
     removed_now = Counter(removal.namespace for removal in removals)
-    registered_counts = Counter(_namespace(entry) for entry in entries if not entry.gone)
+    registered_counts = Counter(_namespace(entry) for entry in entries if not removed_at(entry))
     limits = {
         namespace: memory.limits.removals(max(registered_counts[namespace], live.get(namespace, 0)))
         for namespace in {*removed_now, *removed_earlier}
@@ -72,9 +72,19 @@ def counted(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
         entry
         for entry in entries
         if entry.gone_by is GoneBy.PIC
-        and not expired(entry.gone, memory.now, window)
+        and not expired(removed_at(entry), memory.now, window)
         and not memory.limits.is_of_preview(entry)
     ]
+
+
+def removed_at(entry: AnyEntry) -> str:
+    """Return when a host or record was removed; empty if it is exposed.
+
+    A host that pic has closed counts as removed from then on, and not again when it is deleted.
+    """
+    if isinstance(entry, HostEntry) and entry.closed:
+        return entry.closed
+    return entry.gone
 
 
 def _namespace(entry: AnyEntry) -> str:

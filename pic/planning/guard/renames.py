@@ -2,20 +2,21 @@
 
 Pangolin gets a new resource for a new name, without the protection of the old one. With the old
 entry as its history, the new name is judged like a host that returns, in this run and in later
-ones.
+ones. The new name may come many runs after the old one has left.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from datetime import datetime
 
 from pic.model import reach, servers
 from pic.model.backends import Backend
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import OPEN
-from pic.model.register import GoneBy, HostEntry
+from pic.model.register import GoneBy, HostEntry, moment
 from pic.planning.desired import Desired
-from pic.planning.guard import server_names
+from pic.planning.guard import removals, server_names
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import mark_of
 from pic.planning.ownership import moves
@@ -29,24 +30,64 @@ def with_inherited_entries(
 ) -> PlanRequest:
     """Return a request whose memory has a gone entry for each renamed host with a protection.
 
-    A host of `removed` is renamed if the run adds another for the same source and backend.
+    `removed` has the hosts of the register that no source gets, whether they are live, closed or
+    gone. A new host is the rename of one that had the same source and, if it is known, backend.
     """
     memory, hosts = request.memory, dict(request.memory.register.hosts)
     added = [it for it in desired.resources if not it.adopts and _is_new(it, request)]
-    for old in (hosts[it] for it in removed):
-        lives, protected = inventory.ours_for(old.host), old
+    if not added:
+        return request
+    old_hosts = list(_protected(removed, memory, inventory))
+    for new in added:
+        routes = desired.behind_proxy.get(new.host, ())
+        old_names = [
+            it
+            for it in old_hosts
+            if _has_source(new, routes, it)
+            and _has_backend(new, inventory.ours_for(it.host), request.snapshot)
+        ]
+        if old_names and not _have_successors(old_names, request, desired, inventory):
+            # Protection from the dashboard comes first, since no annotation brings it along.
+            old = max(old_names, key=lambda it: (it.unmanaged != OPEN, _left_at(it, memory)))
+            hosts[new.host] = _inherited(old, new, memory)
+    return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
+
+
+def _protected(removed: Sequence[str], memory: Memory, inventory: Inventory) -> Iterator[HostEntry]:
+    """Yield the entry of each removed host whose protection pic remembers, with all of that."""
+    for host in removed:
+        entry, lives = memory.register.hosts[host], inventory.ours_for(host)
         if lives and lives[0].is_observed:
-            protected = with_protection_by_others(old, effective_access.approved(old, lives))
-        elif lives and not (old.proxy and old.proxy.logins):
+            entry = with_protection_by_others(entry, effective_access.approved(entry, lives))
+        elif lives and not (entry.proxy and entry.proxy.logins):
             continue  # pic sees no dashboard behind an operator's object.
         # A hold makes a login from the dashboard pic's own, so every protection counts.
-        if not memory.remembers_protection(protected):
+        if memory.remembers_protection(entry):
+            yield entry
+
+
+def _left_at(entry: HostEntry, memory: Memory) -> datetime:
+    """Return when the sources of a removed host gave it up, as far as pic knows."""
+    return moment(removals.removed_at(entry) or memory.now)
+
+
+def _have_successors(
+    old_names: Sequence[HostEntry], request: PlanRequest, desired: Desired, inventory: Inventory
+) -> bool:
+    """Say whether the source of some removed hosts has published a host for each of them since.
+
+    Their renames are then complete, and a further host is only a second name beside those.
+    """
+    memory, old = request.memory, old_names[0]
+    since = min(_left_at(it, memory) for it in old_names)
+    successors = 0
+    for resource in desired.resources:
+        if not _has_source(resource, desired.behind_proxy.get(resource.host, ()), old):
             continue
-        for new in added:
-            routes = desired.behind_proxy.get(new.host, ())
-            if _has_source(new, routes, old) and _has_backend(new, lives, request.snapshot):
-                hosts[new.host] = _inherited(protected, new, memory)
-    return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
+        entry = memory.register.hosts.get(resource.host)
+        if entry and moment(entry.since) >= since and inventory.ours_for(entry.host):
+            successors += _has_backend(resource, inventory.ours_for(old.host), request.snapshot)
+    return successors >= len(old_names)
 
 
 def _is_new(resource: Resource, request: PlanRequest) -> bool:
@@ -70,8 +111,8 @@ def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
 def _has_backend(new: Resource, lives: Sequence[LiveResource], snapshot: Snapshot) -> bool:
     """Say whether a new host may reach a backend of a removed one, whose objects are `lives`."""
     if not lives:
-        return True  # The old name was held itself, so its backends are unknown.
-    # pic has not read the paths of a host that it removes, so only the addresses count.
+        return True  # The old name is gone or was held itself, so its backends are unknown.
+    # pic may not have read the paths of a host that it removes, so only the addresses count.
     before, after = (
         reached.of_targets({Backend(it.ip, it.port) for it in host.spec.targets}, snapshot, [0])
         for host in (lives[0], new)

@@ -76,6 +76,11 @@ class HostSubject:
         return next((it for it in self.objects if not it.going), None)
 
     @property
+    def is_closed(self) -> bool:
+        """Whether an earlier run has blocked the host in place of deleting it."""
+        return self.live is not None and bool(self.entry.closed)
+
+    @property
     def is_moving(self) -> bool:
         """Whether a run has begun to move the host to another namespace, and may have failed."""
         return moves.is_unfinished(self.entry, self.live, is_confirmed=self.is_confirmed)
@@ -242,6 +247,11 @@ class RecordSubject:
         return None
 
     @property
+    def is_closed(self) -> bool:
+        """False, because pic can make every DNS record again."""
+        return False
+
+    @property
     def namespace(self) -> str | None:
         """The namespace that owns the record; None if the register does not say."""
         return self.entry.namespace or None
@@ -320,6 +330,7 @@ class GuardedChange:
         tokens: For a change at a proxy, what the register notes once the change is approved.
         cause: The routes and filters behind a change at a proxy. Many hosts may share them.
         is_take_over: Whether it is a take-over as a whole, of which nothing passes during a hold.
+        closes: Whether it is a deletion for which the host is closed during the hold.
         meanwhile: As in `Held`, like `is_withheld` and `opens`.
     """
 
@@ -338,6 +349,7 @@ class GuardedChange:
     tokens: tuple[str, ...] = ()
     cause: str = ""
     is_take_over: bool = False
+    closes: bool = False
     meanwhile: str = ""
     is_withheld: bool = False
     opens: bool = False
@@ -372,7 +384,8 @@ class HostSubjects:
         known: The planned hosts that pic remembers or has live, by host.
         entries: The register's entries of all hosts.
         live_ids: The hosts of this stack's live objects.
-        live_counts: How many of those objects each namespace has.
+        closed: Those of them that an earlier run has closed.
+        live_counts: How many of those objects each namespace has, without the closed ones.
         count: The number of hosts, of which a limit allows a share.
     """
 
@@ -387,7 +400,8 @@ class HostSubjects:
         self.known = {it.id: it for it in map(self._known_host, planned.values()) if it}
         self.entries = self._memory.register.hosts.values()
         self.live_ids = {live.host for live in self._ours}
-        self.live_counts = Counter(live.namespace for live in self._ours)
+        self.closed = {it.host for it in self.entries if it.closed} & self.live_ids
+        self.live_counts = Counter(it.namespace for it in self._ours if it.host not in self.closed)
         # A limit may allow a share of this number of hosts.
         self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
 
@@ -476,14 +490,34 @@ class HostSubjects:
         return moves.changes_owners(known.entry, planned)
 
     def is_disabled(self, subject: Subject, desired: Desired) -> bool:
-        """Say whether a live host still has sources, and all of them have switched pic off.
+        """Say whether a live host still has sources, and pic is switched off for all of them."""
+        sources = self._remaining_sources(subject, desired)
+        for source in sources:
+            # An Ingress of another controller also switches pic off by dropping its opt-in. But if
+            # pic has forgotten the host's sources, that Ingress may never have opted in.
+            is_local = desired.ignored.get(source.key, NO_STOP).reason is Ignored.LOCAL
+            if not _is_off(source, desired) and (subject.is_awaited or not is_local):
+                return False
+        return bool(sources)
+
+    def is_disabled_explicitly(self, subject: Subject, desired: Desired) -> bool:
+        """Say whether a live host still has sources, and each has `enabled: "false"` itself.
+
+        A dropped opt-in or a Gateway's default does not count, since a sync tool may cause those.
+        """
+        sources = self._remaining_sources(subject, desired)
+        switches = (annotations.read(source.annotations).enabled for source in sources)
+        return bool(sources) and all(it is Switch.OFF for it in switches)
+
+    def _remaining_sources(self, subject: Subject, desired: Desired) -> list[Ingress]:
+        """Return the sources of a live host that still exist.
 
         A live host records only some of its sources, and behind a Gateway none. So the sources that
         name the host count too, but only in a namespace that is known to own it. One that has never
         asked for the host must not excuse the deletion of those that have.
         """
         if not (isinstance(subject, HostSubject) and subject.live):
-            return False
+            return []
         uids = _owner_uids(subject.live) & self._sources_by_uid.keys()
         sources = [self._sources_by_uid[uid] for uid in uids]
         for source in desired.named_by.get(subject.id, ()):
@@ -495,13 +529,7 @@ class HostSubjects:
             counts = is_asking or (_is_off(source, desired) and _may_have_asked(source, subject))
             if counts and source.namespace in subject.entry.owners:
                 sources.append(source)
-        for source in sources:
-            # An Ingress of another controller also switches pic off by dropping its opt-in. But if
-            # pic has forgotten the host's sources, that Ingress may never have opted in.
-            is_local = desired.ignored.get(source.key, NO_STOP).reason is Ignored.LOCAL
-            if not _is_off(source, desired) and (subject.is_awaited or not is_local):
-                return False
-        return bool(sources)
+        return sources
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live host is removed because another stack had it first."""
@@ -596,6 +624,7 @@ class RecordSubjects:
         self.known = {} if records is None else {it: self._subject(it) for it in planned}
         self.entries = self._memory.register.records.values()
         self.live_ids = set(self._live)
+        self.closed: set[str] = set()
         # Before the first register, the namespaces are unknown, and all records count together.
         self.live_counts = {"": len(self._live)}
         self.count = len(self._live)
@@ -626,6 +655,8 @@ class RecordSubjects:
     def is_disabled(self, _subject: Subject, _desired: Desired) -> bool:
         """Return False: a record that its Ingress switches off counts like any other removal."""
         return False
+
+    is_disabled_explicitly = is_disabled
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live record is removed because another stack had it first."""

@@ -29,7 +29,7 @@ from pic.settings.ports import allows
 
 _AWAITED = (
     "nothing asks for it, but its source may still arrive, because the cluster was rebuilt or pic"
-    " has lost its register and its state"
+    " has lost its register"
 )
 
 
@@ -61,10 +61,12 @@ class Verdicts:
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.removed(staying))
         # Removing everything at once suggests a wrong setting, unless there are signs of intent.
+        # A closed host counts neither as removed nor, until a source opens it, as surviving.
+        surviving = staying - {it for it in subjects.closed & staying if subjects.planned[it].held}
         self.nothing_survives = (
-            not all(it.is_awaited or self.is_exempt(it) for it in self.removed)
-            and subjects.live_ids.isdisjoint(staying)
-            and not subjects.any_source_stays(staying)
+            not all(it.is_awaited or it.is_closed or self.is_exempt(it) for it in self.removed)
+            and subjects.live_ids.isdisjoint(surviving)
+            and not subjects.any_source_stays(surviving)
             and not self._are_dropped_by_program()
         )
         self.unapproved_widenings: list[GuardedChange] = []
@@ -99,7 +101,7 @@ class Verdicts:
         """
         for subject in self.removed:
             if subject.is_awaited and not self.is_exempt(subject):
-                change = _removal(Verdict.REMOVED, subject, _AWAITED)
+                change = removal(Verdict.REMOVED, subject, _AWAITED)
                 yield replace(change, meanwhile="stays as it is")
 
     def is_exempt(self, subject: Subject) -> bool:
@@ -109,15 +111,29 @@ class Verdicts:
         - Another stack had the subject first.
         - The subject is a port that must close, or the host of Pangolin's API.
         """
-        if self._is_api_host(subject):
+        if self._subjects.is_disabled(subject, self._desired):
             return True
+        return self.is_deleted_on_purpose(subject)
+
+    def is_deleted_on_purpose(self, subject: Subject) -> bool:
+        """Say whether pic deletes a subject at once, whatever others have added to it.
+
+        The cases are those of `is_exempt`, but each source must have `enabled: "false"` itself.
+        """
+        return (
+            self._is_api_host(subject)
+            or self.is_preview(subject)
+            or self._is_closed_port(subject)
+            or self._subjects.is_disabled_explicitly(subject, self._desired)
+            or self._subjects.loses_conflict(subject)
+        )
+
+    def is_preview(self, subject: Subject) -> bool:
+        """Say whether only preview environments, those of `pic:ephemeral`, own a subject."""
         # An unknown owner counts as "", since `all` would be true for no owners. A subject whose
         # source may still arrive is never taken for a preview.
         owners = subject.owners or ("",)
-        is_preview = not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
-        is_disabled = self._subjects.is_disabled(subject, self._desired)
-        is_intended = is_disabled or self._is_closed_port(subject)
-        return is_preview or is_intended or self._subjects.loses_conflict(subject)
+        return not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
 
     def _is_closed_port(self, subject: Subject) -> bool:
         """Say whether a subject is a port that must be removed, as Pangolin cannot block ports.
@@ -223,10 +239,13 @@ class Verdicts:
             # API and a port that must close are never held.
             if subject.is_awaited or self._is_api_host(subject) or self._is_closed_port(subject):
                 continue
+            # A closed host has passed these checks when pic closed it.
+            if subject.is_closed:
+                continue
             namespaces = subject.namespace, *subject.owners
             if outside := [it for it in namespaces if is_outside(it, self._request.settings)]:
                 reason = f"{wording.setting('namespaces')} does not list {outside[0]}"
-                yield _removal(Verdict.OUTSIDE, subject, reason)
+                yield removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_exempt(subject):
                 not_exempt[subject.id] = subject
         if not_exempt:
@@ -250,21 +269,21 @@ class Verdicts:
             )
         )
         # Count again without the earlier removals, to find what waiting would not let through.
-        not_gone = [it for it in subjects.entries if not it.gone]
+        not_gone = [it for it in subjects.entries if not removals.removed_at(it)]
         over_limit_alone = set(
             removals.beyond_limits(new_removals, not_gone, memory, subjects.live_counts)
         )
         limit = f"records ({wording.setting('maxRemovals')})"
         if isinstance(subjects, HostSubjects):
             limit = f"hosts ({wording.setting('maxRemovals')}, {wording.setting('removalWindow')})"
-        for removal in new_removals:
-            subject = to_remove[removal.name]
+        for it in new_removals:
+            subject = to_remove[it.name]
             reason = f"the removals would exceed the limit for {limit}"
             if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
                 reason = f"{cause.text}, but {reason}"
-            change = _removal(Verdict.REMOVED, subject, reason)
-            if removal in over_limit:
-                yield replace(change, passes_in_time=removal not in over_limit_alone)
+            change = removal(Verdict.REMOVED, subject, reason)
+            if it in over_limit:
+                yield replace(change, passes_in_time=it not in over_limit_alone)
             elif hold_marks.is_marked(change, memory):
                 yield change
 
@@ -281,7 +300,7 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
     return GuardedChange(Verdict.MOVED, host, difference, reason, foreign_locks=frozenset(secrets))
 
 
-def _removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
+def removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
     """Return the change that removes a subject, with the verdict removed or outside.
 
     Its old value is the subject's `place`, such as `shop (login)` or a record's address, and its

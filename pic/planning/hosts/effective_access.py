@@ -83,12 +83,15 @@ def approved(
     # in place of another one.
     live_specs = [live.spec.policy for live in objects]
     is_stand_in = entry.withheld and entry.policy.has_login
+    # The block of a closed host is temporary too, also if a run has failed to lift it.
+    is_guards_block = entry.is_blocked_by_guard or (entry.reopened and not is_confirmed)
     widest = replace(
         set_by_pic.filled_from(in_force),
         enabled=in_force.enabled,
         private=set_by_pic.private or in_force.private,
         sso=set_by_pic.sso or (not is_stand_in and any(it.sso for it in live_specs)),
-        blocked=set_by_pic.blocked or (not entry.withheld and any(it.blocked for it in live_specs)),
+        blocked=set_by_pic.blocked
+        or (not is_guards_block and any(it.blocked for it in live_specs)),
     )
     # The roles, users and addresses that have access now count as approved.
     for part in set_by_pic.managed.intersection((*MEMBERS, Part.EMAILS)):

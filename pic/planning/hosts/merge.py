@@ -290,6 +290,9 @@ class Merger:
             approved_http = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
             spec = replace(spec, http=approved_http)
             has_login = spec.policy.filled_from(live.policy).has_login
+        elif entry and entry.closed:
+            # The guard has set the block of a closed host too, and keeps it while the host is held.
+            spec = replace(spec, http=replace(spec.http, block_access=entry.block_access))
         http, asked = spec.http, self._access(claimed)
         sso, block = self._sso_and_block(claimed, asked)
         # The target has `sso` and a block. A held host may gain them, and keeps those it has.

@@ -45,18 +45,22 @@ class MoveOffer:
         change: Both namespaces, each with the protection of the host there.
         digest: Acknowledges exactly this move.
         earlier: Its digest in releases before 0.3.
+        replaces: Whether the host also changes its visibility, and so needs a new resource.
     """
 
     namespace: str
     change: str
     digest: str
     earlier: str = ""
+    replaces: bool = False
 
     @property
     def advice(self) -> ConflictAdvice:
         """The sentence that says how to approve the move."""
         remedy = Approve(self.digest)
         text = f"To move it {self.change}, the platform team can {wording.step(remedy)}"
+        if self.replaces:
+            text += ". That deletes its resource, with all that was added in Pangolin's dashboard"
         return ConflictAdvice(text, remedy)
 
 
@@ -66,10 +70,10 @@ def _offer(
     """Return the move of a host to the namespace of `claims`, with the digest that approves it.
 
     `entry` is the register's entry for the present owner. The result is None if every claim has an
-    error or is being deleted.
+    error or is being deleted, or if the host is closed.
     """
     usable = [it for it in claims if not it.error and it.ingress.going is None]
-    if not usable:
+    if not usable or (entry.closed and live):
         return None
     settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
     before = effective_access.approved(entry, [live] if live else [])
@@ -110,9 +114,9 @@ def _offer(
     digest = digest_of(
         *move_identity, change, protections.in_full(requested), has_sso, sources, *entry_version
     )
-    return MoveOffer(
-        home, change, digest, digest_of(*move_identity, earlier_change, *entry_version)
-    )
+    earlier = digest_of(*move_identity, earlier_change, *entry_version)
+    replaces = live is not None and live.is_observed and before.private != requested.private
+    return MoveOffer(home, change, digest, earlier, replaces)
 
 
 def settle(
@@ -168,6 +172,7 @@ class _Settler:
         if has_several := len(claims) > 1:
             claims.sort(key=lambda claim: claim.ingress.age)
         claimed, entry = ClaimedHost(host, tuple(claims)), memory.entry(host)
+        claimed = _without_heirs(claimed, entry, inventory)
         if has_several:
             claimed = _without_foreign_routes(
                 _without_gateway_namespace(claimed, inventory, memory)
@@ -210,6 +215,24 @@ class _Settler:
             # A login or a block that an owner asks for counts even if that claim has lost.
             return tenancy.closed_by_owners(claimed, competing_claims)
         return claimed
+
+
+def _without_heirs(
+    claimed: ClaimedHost, entry: HostEntry | None, inventory: Inventory
+) -> ClaimedHost:
+    """Return a closed host without its claims, if only other namespaces than its owners have any.
+
+    They would otherwise get its resource, with the password and the share links of the owners.
+    """
+    if entry is None or not (entry.closed and inventory.ours_for(claimed.host)):
+        return claimed
+    if not entry.owners or any(it.is_of(entry.owners) for it in claimed.claims):
+        return claimed
+    message = (
+        f"{claimed.host} belongs to {entry.owners_in_words}, and is closed. Another namespace can"
+        " get it only after the platform team has approved its removal"
+    )
+    return claimed.refusing(claimed.claims, message)
 
 
 def _with_one_namespace(

@@ -48,7 +48,7 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
         if http.sso and not resource.spec.http.sso:
             lost[live.host].add(SSO)
         # No annotation has asked for the block that pic sets during a hold.
-        is_for_hold = entry and entry.withheld and not entry.block_access
+        is_for_hold = entry and entry.is_blocked_by_guard and not entry.block_access
         if http.block_access and not (is_for_hold or resource.spec.http.block_access):
             lost[live.host].add(BLOCK)
     new = [it for it in hosts.values() if it.tenants and not inventory.ours_for(it.host)]

@@ -223,8 +223,8 @@ class Memory:
     def is_awaited(self, name: str) -> bool:
         """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
 
-        That is so if pic knows the host or record only by its marker, or if the entry came from the
-        old cluster. Such an entry has `AWAITED` among its flags, `entry.held`.
+        That is so unless an entry that was stored in this cluster knows it. Either pic knows it
+        only by its marker, or `recall` has put `AWAITED` among the flags of its entry, `held`.
         """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
         return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
@@ -483,11 +483,14 @@ def _is_stale_copy(own: HostEntry, other: HostEntry) -> bool:
 def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
     """Return the `Memory` of a run, from the registers and the state in its snapshot."""
     registers = snapshot.registers
-    register = _stored_register(registers, ownership.stack, settings)
+    register = _with_awaited(_stored_register(registers, ownership.stack, settings), snapshot)
+    carried = _with_awaited(snapshot.state.carried, snapshot) if snapshot.state else NO_REGISTER
     adopted = (registers or {}).get(ownership.earlier)
+    if adopted:
+        adopted = _with_awaited(adopted, snapshot)
     # The state fills the gaps of the register. The live hosts show which entries wrongly say
     # "private".
-    complete = _with_visibility(_with_state(register, snapshot), snapshot, ownership)
+    complete = _with_visibility(_with_state(register, carried, snapshot), snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     # Register and state can disagree on the host of an object, for example if the register is from
@@ -514,7 +517,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         # Pangolin's list lacks details, so entries keep a hash of what was deployed.
         keeps_hashes=snapshot.schema.partial_list,
         # These are the state's copies of the buckets that the register lacks or has in older form.
-        carried=snapshot.state.carried if snapshot.state else NO_REGISTER,
+        carried=carried,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())
         ),
@@ -537,7 +540,33 @@ def _stored_register(
     return Register(RegisterStatus.FORBIDDEN if configured else RegisterStatus.UNSET)
 
 
-def _with_state(register: Register, snapshot: Snapshot) -> Register:
+def _with_awaited(register: Register, snapshot: Snapshot) -> Register:
+    """Return a register in which each entry that was stored in another cluster is `AWAITED`.
+
+    It may come from a backup of the namespace, or from the state. A source that is absent in this
+    cluster was then not deleted, and may still arrive.
+    """
+    foreign = {it for it in register.buckets if register.is_from_elsewhere(it, snapshot.cluster_id)}
+    if not foreign:
+        return register
+
+    def marked(entries: Mapping[str, Entry]) -> dict[str, Entry]:
+        return {
+            name: _awaited(it) if bucket_of(it.host) in foreign else it
+            for name, it in entries.items()
+        }
+
+    return replace(register, hosts=marked(register.hosts), records=marked(register.records))
+
+
+def _awaited(entry: Entry) -> Entry:
+    """Return an entry with the mark `AWAITED`, unless it is known only by its marker anyway."""
+    if INFERRED in entry.held:
+        return entry
+    return replace(entry, held=tuple(sorted({*entry.held, AWAITED})))
+
+
+def _with_state(register: Register, carried: Register, snapshot: Snapshot) -> Register:
     """Return a register with the hosts, records and protections that Pulumi's state adds.
 
     If both have a host, the result has the protection of both.
@@ -546,11 +575,20 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
     if state is None:
         return register
     # `carried` has the state's copies of the buckets that are missing or older in the register.
-    hosts = {**register.hosts, **state.carried.hosts}
-    buckets = {**register.buckets, **state.carried.buckets}
+    hosts = {**register.hosts, **carried.hosts}
+    buckets = {**register.buckets, **carried.buckets}
+    # No entry says in which cluster a host or record was that only the state has, as after a
+    # refresh. A stack that has never had a register, or cannot read it, has nothing else to go by.
+    # With the Integration API (`partial_list`), every stack has had one.
+    had_register = bool(state.serials) or snapshot.schema.partial_list
+    is_lost = register.status is RegisterStatus.ABSENT and had_register
+    has_register = register.status is RegisterStatus.READ or is_lost
     outdated = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
     for deployed in state.hosts:
-        registered = hosts.get(deployed.host, deployed)
+        registered = hosts.get(deployed.host) or (_awaited(deployed) if has_register else deployed)
+        if registered.closed:
+            # The state has the guard's block and any edit from the dashboard, and neither is pic's.
+            continue
         # The entry may be older than the last deployment: its bucket is stale, or pic may not read
         # the register. A run without that permission updates no entries.
         is_stale = (
@@ -565,8 +603,8 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
                 block_access=registered.block_access or deployed.block_access,
                 access=registered.access.filled_from(deployed.access),
             )
-    records = {entry.record: entry for entry in state.records}
-    records |= {**register.records, **state.carried.records}
+    records = {it.record: _awaited(it) if has_register else it for it in state.records}
+    records |= {**register.records, **carried.records}
     return replace(register, hosts=hosts, records=records)
 
 

@@ -83,16 +83,6 @@ def has_former_backend(entry: HostEntry, live: LiveResource | None) -> bool:
     return not _backends(live.spec).isdisjoint(entry.last_move.backends)
 
 
-def without_idle_write(new: HostEntry, old: HostEntry | None) -> HostEntry:
-    """Return the new entry, or the old one if they differ only by a finished move.
-
-    To forget a finished move is not worth a deployment.
-    """
-    if old and old.last_move and new == replace(old, last_move=None):
-        return old
-    return new
-
-
 def backends_in_words(spec: Spec) -> str:
     """Return the backends of a resource as a sorted list. Digests contain these words."""
     return ", ".join(sorted(_backends(spec)))

@@ -44,6 +44,7 @@ _UNVERSIONED = (
     "proxy",
     "shared",
     "login_by_default",
+    "reopened",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -89,6 +90,7 @@ class RegisterBuilder:
         untouched: The hosts and records whose entry stays as it is.
         marks: The marks of the changes that a limit holds, by host or record.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
+        closed: The entry of each closed host, which does not follow from its declaration.
     """
 
     memory: Memory
@@ -111,6 +113,7 @@ class RegisterBuilder:
     untouched: Collection[str] = ()
     marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     default_logins: Collection[str] = ()
+    closed: Mapping[str, HostEntry] = field(default_factory=dict)
 
     def register(
         self,
@@ -137,8 +140,9 @@ class RegisterBuilder:
         planned = {host: self._host_entry(resource) for host, resource in resources.items()}
         for host, withheld in self.withheld.items():
             planned[host] = self._withheld_entry(withheld, is_live=host in resources)
+        planned.update(self.closed)
         hosts = {
-            host: moves.without_idle_write(self._with_hold_marks(host, entry), previous.get(host))
+            host: _without_idle_write(self._with_hold_marks(host, entry), previous.get(host))
             for host, entry in self._next_entries(previous, planned, reasons)
         }
         next_records = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
@@ -210,11 +214,19 @@ class RegisterBuilder:
             login_by_default=sso and host in self.default_logins,
             gateways=old.gateways if old and old.gateways else gateways,
             last_move=moves.recorded(resource, lives, self.memory),
+            reopened=bool(lives) and self._reopens(host),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
         if old and all(serialise.deployed_hash(it.spec_hash) for it in (old, entry)):
             return self._without_edits(entry, old, resource)
         return entry
+
+    def _reopens(self, host: str) -> bool:
+        """Say whether a planned host was closed, and no run is known to have lifted its block."""
+        old = self.memory.register.hosts.get(host)
+        if old is None:
+            return False
+        return bool(old.closed) or (old.reopened and not self.memory.is_confirmed(host))
 
     def _login_and_block(
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
@@ -461,6 +473,16 @@ class RegisterBuilder:
         }
 
 
+def _without_idle_write(new: HostEntry, old: HostEntry | None) -> HostEntry:
+    """Return the new entry, or the old one if they differ only by a finished move or reopening.
+
+    To forget either of these is not worth a deployment.
+    """
+    if old is None or not (old.last_move or old.reopened):
+        return new
+    return old if new == replace(old, last_move=None, reopened=False) else new
+
+
 def _former_uid(resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]) -> str:
     """Return the uid of the object that a host's new object replaces; empty if there is none.
 
@@ -485,9 +507,16 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
     guard can hold the host if it comes back without it.
     """
-    set_by_others = _set_by_others(policy, entry.declared)
+    set_by_others, access = _set_by_others(policy, entry.declared), entry.access
+    # A hold may have copied a login or rules of others into the entry. They remain theirs.
+    copied = entry.unmanaged
+    if policy.sso and copied.sso:
+        set_by_others = replace(set_by_others, sso=True)
     # If pic has set rules, store the live ones, since someone may have added a `deny`.
-    access = replace(entry.access, rules=policy.rules) if entry.access.rules else entry.access
+    if access.rules:
+        added = (it for it in policy.rules if it not in access.rules or it in copied.rules)
+        set_by_others = replace(set_by_others, rules=tuple(added)[: unmanaged.MOST])
+        access = replace(access, rules=policy.rules)
     return replace(entry, access=access, unmanaged=OPEN if set_by_others == OPEN else set_by_others)
 
 

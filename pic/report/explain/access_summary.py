@@ -55,7 +55,7 @@ class AccessMethods:
             own = OPEN  # pic has not taken the host over yet, so it has set nothing.
         elif entry:
             # The register does not have the block that pic sets during a hold.
-            own = replace(entry.declared, blocked=entry.block_access or entry.withheld)
+            own = replace(entry.declared, blocked=entry.block_access or entry.is_blocked_by_guard)
         else:
             own = resource.spec.policy if resource else OPEN
         return cls(live, own, explained.now, explained.virtual_host)

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import Raw, integer, text
-from pic.model.access import header_lines
+from pic.model.access import NO_HEADERS, HeaderNames, header_lines, header_names
 from pic.model.backends import CHECK_OFF, Backend
-from pic.model.pass_through import BOOLEAN, OPTIONS
+from pic.model.pass_through import BOOLEAN, HOST_HEADER, OPTIONS
 from pic.model.plan import Resource, Snapshot
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
@@ -69,7 +69,18 @@ def _of_host(fields: Raw) -> Mapping[str, str | bool]:
 
 
 def _header_names(rows: object) -> str:
-    return ", ".join(line.partition(":")[0] for line in header_lines(rows))
+    return ", ".join(header_names(header_lines(rows)))
+
+
+def headers_of(fields: Raw) -> HeaderNames:
+    """Return which headers a resource sets."""
+    found = HeaderNames(
+        request=header_names(header_lines(fields.get("headers"))),
+        response=header_names(header_lines(fields.get("responseHeaders"))),
+        host=bool(fields.get(HOST_HEADER.field)),
+    )
+    # The watcher keeps a reading of every host, and most have no header.
+    return NO_HEADERS if found == NO_HEADERS else found
 
 
 def fates(

@@ -15,7 +15,7 @@ from pic.targets.base.interface import HostReader
 from pic.targets.pangolin_api import access, forwarding, reading
 from pic.targets.pangolin_api.client import model, policies, readback, targets
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT
-from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
+from pic.targets.pangolin_api.client.errors import GoneError, RejectedError, is_not_allowed
 from pic.targets.pangolin_api.client.reading import Reader
 
 T = TypeVar("T")
@@ -65,9 +65,10 @@ class ApiHostReader:
             return None
         except RejectedError as error:
             # The run goes on without this host: a block needs only the list.
-            return HostReading(question, now, problem=str(error))
-        if isinstance(live, str):
-            return HostReading(question, now, policy, problem=live)
+            return HostReading(question, now, problem=str(error), failure=_failure(error))
+        if isinstance(live, RejectedError):
+            failure = _failure(live) or _failure_in(policy)
+            return HostReading(question, now, policy, problem=str(live), failure=failure)
         detail = _detail(live, access.of(live, question.managed, self._members))
         problem = ""
         # Of one without targets, the next update sends every switch that is unknown.
@@ -76,19 +77,31 @@ class ApiHostReader:
         detail = replace(
             detail, access=self._shared(detail.access), role_ids=self._shared(detail.role_ids)
         )
-        return HostReading(question, now, self._shared(policy), detail, problem)
+        return HostReading(
+            question, now, self._shared(policy), detail, problem, _failure_in(policy)
+        )
 
     def _shared(self, value: T) -> T:
         """Return one object for equal values. The watcher keeps a reading of every host."""
         return cast("T", self._values.setdefault(repr(value), value))
 
-    def _resource(self, question: Question) -> tuple[model.Live | str, AccessPolicy]:
+    def _resource(self, question: Question) -> tuple[model.Live | RejectedError, AccessPolicy]:
         reader, row, managed = self._reader, question.row, question.managed
         if question.level is DetailLevel.WHOLE:
             return policies.whole(reader, row, self._members, managed)
         reader = reader.for_host(row)
         live = policies.existing(reader, row, managed)
         return live, policies.completed(reader, live, row, self._members, managed)
+
+
+def _failure(error: RejectedError) -> str:
+    """Return the message of an error; empty if the key may not send the request."""
+    return "" if is_not_allowed(error) else str(error)
+
+
+def _failure_in(policy: AccessPolicy) -> str:
+    """Return why pic could not read a part that the key may list; empty if there is none."""
+    return next((why for part, why in policy.unknown.items() if part not in policy.unlistable), "")
 
 
 def answered(
@@ -145,9 +158,10 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         tuple(targets.backend_of(target.fields) for target in live.targets),
         asked,
         policy=live.policy or 0,
-        hides_users=live.hides_users,
+        hides_users=live.hides_users is not None,
         role_ids=live.roles,
         user_ids=live.users,
         forwarding=words,
         disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
+        headers=forwarding.headers_of(fields),
     )

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.access import NO_HEADERS
 from pic.model.ingress import Ingress, Owner
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource, Resource, Snapshot, Spec, TunnelRef
@@ -146,6 +147,8 @@ def of_row(
         found=specs.policy(published, row, entry, spec),
         access=access,
         offered=offered,
+        headers=detail.headers if detail else NO_HEADERS,
+        read_failure=reading.failure if reading else "",
         lock_ids=row.lock_ids,
         suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
         read_at=read_at,

@@ -60,8 +60,10 @@ class Owners:
         """
         backends = services_at(it.ip for it in row.targets)
         claims = self._claims.get(row.host, ())
+        # The routes of one Gateway share the host's object, so each of them would get the host.
+        contested = {it.ingress.home for it in claims if not _may_adopt(it, backends)}
         for claim in claims:
-            if _may_adopt(claim, backends):
+            if claim.ingress.home not in contested:
                 return _entry(row.host, claim.ingress.owner)
         namespace = min((it.namespace for it in backends), default="")
         # As with a host, any source may adopt a port that leads nowhere.

@@ -164,4 +164,4 @@ def _is_blocked(row: PublicResource, read: AccessPolicy | None, entry: HostEntry
         return read.blocked
     if row.blocked is not None:
         return row.blocked
-    return entry.block_access or entry.withheld
+    return entry.block_access or entry.is_blocked_by_guard

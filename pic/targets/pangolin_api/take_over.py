@@ -5,16 +5,17 @@ as foreign as any other, so nothing changes or deletes it. Once it has the marke
 the setting means nothing for it any more.
 """
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from pic.core.text import enumerated
 from pic.model import names
-from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
-from pic.model.policy import MEMBERS, WORDS
+from pic.model.policy import MEMBERS, OPEN, WORDS
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
+from pic.model.unmanaged import in_words
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.plan import desired_hosts
@@ -115,11 +116,11 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
         if live := offers.get(row.id):
             resource = planned[live.key]
             kept, _ = forwarding.fates(snapshot.published or Published(), row.id, resource)
-            stays = _listed(("its id", *kept, *_staying(resource, live)))
+            stays = enumerated(("its id", *kept, *_staying(resource, live)))
             message = (
                 f"pic takes over {title}. The resource gets a new niceId and name, and the"
                 " backends of the Ingress, route or Service that asks for it. Deleting that"
-                f" object will delete the resource. The resource keeps {stays}"
+                f" object will close or delete the resource. The resource keeps {stays}"
             )
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
         elif row.host not in (*conflicts, *(it.host for it in plan.held)):
@@ -144,10 +145,6 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
             yield Notice(Reason.LEFT_BEHIND, Ref("Host", "", live.host), message, live.host)
 
 
-def _listed(words: Sequence[str]) -> str:
-    return " and ".join(filter(None, (", ".join(words[:-1]), words[-1])))
-
-
 def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource has and keeps."""
     has, asked = live.policy, resource.spec.policy
@@ -163,12 +160,7 @@ def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
 def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource keeps, although no annotation sets it."""
     has, asked = live.policy, resource.spec.policy
-    yield from (f"its {LOCKS[it]}" for it in has.locks if it not in asked.managed)
-    if has.certificate:
-        yield "its requirement of a client certificate"
-    for part, word in WORDS.items():
-        if (values := getattr(has, part)) and part not in asked.managed:
-            yield f"its {word} ({values if isinstance(values, int) else len(values)})"
+    yield from in_words(has.taking(OPEN, asked.managed))
     # Unknown members do not count without `sso`.
     unknown = {*has.remembered, *has.unknown}.difference(() if has.sso else MEMBERS)
     if unread := sorted(word for part, word in WORDS.items() if part in unknown):

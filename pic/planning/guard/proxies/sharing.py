@@ -59,7 +59,9 @@ class SharedHostGuard:
         self._is_strict = request.settings.foreign_protection is ForeignProtection.HOLD
         self._can_block = request.snapshot.schema.protection
         for planned in hosts.planned.values():
-            self._judge(planned)
+            stays_closed = planned.held and planned.host in hosts.closed
+            if not stays_closed:
+                self._judge(planned)
 
     def routes(self, resource: Resource) -> list[str]:
         """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
@@ -82,7 +84,8 @@ class SharedHostGuard:
             return
         # This is None unless the host is live or in the register.
         known_host = self._hosts.known.get(planned.host)
-        live = known_host.live if known_host else None
+        # No visitor reaches the proxy through a closed host, so it counts as one that returns.
+        live = known_host.live if known_host and not known_host.is_closed else None
         # A live object that Kubernetes is deleting (`going`) does not count.
         is_behind = live and not live.going and self._leads_to(live, virtual_host)
         if known_host and is_behind and not moves.changes_owners(known_host.entry, planned):

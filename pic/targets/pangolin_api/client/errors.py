@@ -81,6 +81,12 @@ def is_passing(error: PangolinError) -> bool:
     return error.kind in (FailureClass.TEMPORARY, FailureClass.RATE_LIMITED)
 
 
+def is_not_allowed(error: PangolinError) -> bool:
+    """Say whether the key lacks the action for a request, or this Pangolin lacks its route."""
+    lacks_action = isinstance(error, RejectedError) and error.kind is FailureClass.AUTH
+    return lacks_action or isinstance(error, NoRouteError)
+
+
 def invalid(message: str) -> PangolinError:
     """Return an error that comes again until someone changes an object or a setting."""
     return PangolinError(message, kind=FailureClass.INVALID)

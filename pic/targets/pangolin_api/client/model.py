@@ -129,7 +129,7 @@ class Live(HostOrPort):
         rules: With their ids. Empty, like the next three, if they were not read.
         roles: Without the one of administrators.
         emails: Kept while the whitelist is off.
-        hides_users: Whether more users may pass than `users` has.
+        hides_users: Why more users may pass than `users` has; None if it has them all.
         unread: The parts that were asked for and could not be read, each with the error.
         locks: The id of each lock that it has, by its name in `access.LOCKS`. Only the list has
             them, so they are read where `Wanted.locks` names one.
@@ -143,7 +143,7 @@ class Live(HostOrPort):
     roles: frozenset[int] = frozenset()
     users: frozenset[str] = frozenset()
     emails: frozenset[str] = frozenset()
-    hides_users: bool = False
+    hides_users: PangolinError | None = None
     unread: Mapping[str, PangolinError] = field(default_factory=dict)
     locks: Mapping[str, int] = field(default_factory=dict)
 

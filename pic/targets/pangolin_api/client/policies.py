@@ -4,7 +4,7 @@ Under a shared policy, the proxy heeds the lists of the policy and those of the 
 rules come first. A part that the key may not read is said to be unknown, never taken for empty.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import cache
 from typing import Any, TypeVar
@@ -16,7 +16,12 @@ from pic.model.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api.client import answers, parse, private, reading
-from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.errors import (
+    GoneError,
+    NoRouteError,
+    RejectedError,
+    is_not_allowed,
+)
 from pic.targets.pangolin_api.client.model import BLOCK, INLINE, POLICY, RULED, SSO, WHITELIST, Live
 from pic.targets.pangolin_api.client.reading import PAGE, POLICY_ACTION, Reader
 
@@ -65,7 +70,7 @@ def _set_of(*parts: Part) -> frozenset[Part]:
 
 def whole(
     reader: Reader, row: PublicResource, members: Members | None, asked: Access
-) -> tuple[Live | str, AccessPolicy]:
+) -> tuple[Live | RejectedError, AccessPolicy]:
     """Return a resource with its targets, and all that decides who gets in.
 
     A public host takes two requests, one with rules three, and one with a login four: the proxy
@@ -79,7 +84,7 @@ def whole(
         asked: The lists that the resource is to come with, even if they are switched off.
 
     Returns:
-        In place of the resource, the reason if Pangolin rejects to show it or its targets.
+        In place of the resource, the error if Pangolin rejects to show it or its targets.
 
     Raises:
         GoneError: Pangolin does not have it any more.
@@ -89,7 +94,7 @@ def whole(
     try:
         live = existing(host, row, asked)
     except RejectedError as error:
-        return str(error), read(host, row, members, EVERYTHING)
+        return error, read(host, row, members, EVERYTHING)
     return live, read(host, row, members, EVERYTHING)
 
 
@@ -175,12 +180,16 @@ def _of(
     policy = replace(policy, remembered=policy.remembered - sure)
     errors = {Part(name): error for name, error in live.unread.items()}
     if live.hides_users:
-        errors[Part.USERS] = answers.lacks(POLICY_ACTION)
+        errors[Part.USERS] = live.hides_users
     return _failed(policy, errors)
 
 
-def _failed(policy: AccessPolicy, errors: dict[Part, Any]) -> AccessPolicy:
-    return policy.failing({part: str(error) for part, error in errors.items()})
+def _failed(policy: AccessPolicy, errors: Mapping[Part, PangolinError]) -> AccessPolicy:
+    if not errors:
+        return policy
+    unlistable = policy.unlistable.union(part for part in errors if is_not_allowed(errors[part]))
+    failing = policy.failing({part: str(error) for part, error in errors.items()})
+    return replace(failing, unlistable=unlistable)
 
 
 def _asking(parts: Collection[Part]) -> Access:
@@ -261,7 +270,7 @@ def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPo
                 return policy.taking(AccessPolicy(links=owners.count(resource)), [Part.LINKS])
     except (RejectedError, NoRouteError) as error:
         return _failed(policy, {Part.LINKS: error})
-    return _failed(policy, {Part.LINKS: f"the organisation has {_MOST_LINKS} or more"})
+    return policy.failing({Part.LINKS: f"the organisation has {_MOST_LINKS} or more"})
 
 
 def _owner(link: Raw) -> int:

@@ -263,13 +263,13 @@ class Reader:
         From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
         """
         users = self.rows(f"{path}/users", "users", "listResourceUsers", parse.user)
-        hidden = False
+        hidden = None
         if live.has_inline_policy:
             try:
                 users += self._of_policy(live, "users", parse.user)
-            except (RejectedError, NoRouteError):
+            except (RejectedError, NoRouteError) as error:
                 # Keys that were made for an earlier pic lack the action.
-                hidden = True
+                hidden = error
         return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
 
     def _with_emails(self, live: Live, path: str) -> Live:

@@ -29,7 +29,8 @@ def lock(publisher, kind="password", body=None):
 
 def go_and_return(publisher, returning):
     publisher.ingresses(OTHER)
-    publisher.deploy()
+    for held in publisher.deploy().plan.held:
+        publisher.deploy(acknowledge=held.digest)
     publisher.ingresses(returning, OTHER)
     return publisher.deploy()
 

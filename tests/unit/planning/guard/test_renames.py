@@ -3,7 +3,7 @@
 import pytest
 
 from dev.gateway_api.objects import gateway, named, route
-from pic.model.notices import Verdict
+from pic.model.notices import Verdict, acknowledging
 from pic.settings.parse import Tenants
 from tests.support.api import CORE, ingress, service
 from tests.support.controllers import MIDDLEWARES, stack_with_traefik
@@ -27,6 +27,12 @@ def deploy(publisher, *ingresses, **settings):
     return publisher.deploy(**settings).plan
 
 
+def of_new_names(plan):
+    """Return the held changes besides the removal of the old host, which is closed."""
+    assert [it.verdict for it in plan.held if it.host == HOST] == [Verdict.REMOVED]
+    return [it for it in plan.held if it.host != HOST]
+
+
 def protected(publisher, **annotations):
     """Deploy a host, and give it a password in the dashboard."""
     deploy(publisher, ingress("web", HOST, **annotations))
@@ -40,20 +46,21 @@ def test_the_new_name_stays_held_until_it_is_approved(publisher, limit):
 
     first, *later = (deploy(publisher, ingress("web", NEW), **limit) for _ in range(3))
 
-    [held] = first.held
+    [held] = of_new_names(first)
     assert (held.host, held.verdict, held.opens) == (NEW, Verdict.WEAKENED, True)
     assert says(held.reason)
-    assert [(it.hosts, it.held) for it in later] == [({"stays.example.com"}, (held,))] * 2
-    assert deploy(publisher, ingress("web", NEW), acknowledge=held.digest, **limit).held == ()
+    assert [(NEW in it.hosts, it.held) for it in later] == [(False, first.held)] * 2
+    both = acknowledging(first.held)
+    assert deploy(publisher, ingress("web", NEW), acknowledge=both, **limit).held == ()
     assert (publisher.server.reach(NEW), publisher.deploy(**limit).plan.held) == ("open", ())
 
 
 def test_the_digest_of_a_preview_approves_the_rename_in_one_run(publisher):
     protected(publisher)
     publisher.ingresses(STAYS, ingress("web", NEW))
-    [held] = publisher.situation().plan.held
+    held = publisher.situation().plan.held
 
-    plan = publisher.deploy(acknowledge=held.digest).plan
+    plan = publisher.deploy(acknowledge=acknowledging(held)).plan
 
     assert (plan.held, publisher.server.reach(NEW)) == ((), "open")
 
@@ -64,14 +71,14 @@ def test_a_third_name_is_held_too(publisher):
 
     plan = deploy(publisher, ingress("web", "third.example.com"))
 
-    assert [it.host for it in plan.held] == ["third.example.com"]
+    assert [it.host for it in of_new_names(plan)] == ["third.example.com"]
 
 
 def test_a_name_that_was_public_earlier_is_held_too(publisher):
     deploy(publisher, ingress("web", NEW))
     protected(publisher)
 
-    assert [it.host for it in deploy(publisher, ingress("web", NEW)).held] == [NEW]
+    assert [it.host for it in of_new_names(deploy(publisher, ingress("web", NEW)))] == [NEW]
 
 
 def other_backend():
@@ -92,7 +99,7 @@ def test_an_unrelated_new_host_is_not_held(publisher, new):
 
     plan = publisher.deploy().plan
 
-    assert (plan.held, NEW in plan.hosts) == ((), True)
+    assert (of_new_names(plan), NEW in plan.hosts) == ([], True)
 
 
 @pytest.mark.parametrize(("asked", "is_held"), [({"sso": "true"}, False), ({}, True)])
@@ -101,7 +108,7 @@ def test_a_login_of_the_ingress_on_both_sides_needs_no_approval(publisher, asked
 
     plan = deploy(publisher, ingress("web", NEW, **asked))
 
-    assert (bool(plan.held), NEW in plan.hosts) == (is_held, True)
+    assert (bool(of_new_names(plan)), NEW in plan.hosts) == (is_held, True)
     assert publisher.server.reach(NEW) == "login"
 
 
@@ -118,7 +125,7 @@ def test_a_rename_is_no_way_to_the_name_of_a_server(publisher):
 
     plans = [deploy(publisher, renamed, pihole_server_name=NEW) for _ in range(2)]
 
-    assert [it.verdict for plan in plans for it in plan.held] == [Verdict.SHADOWING] * 2
+    assert [it.verdict for plan in plans for it in of_new_names(plan)] == [Verdict.SHADOWING] * 2
 
 
 @pytest.mark.slow

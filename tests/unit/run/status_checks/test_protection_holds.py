@@ -61,6 +61,7 @@ def rename_a_host_with_a_password(stack):
     stack.up()
     stack.server.ask("POST", f"/resource/{max(stack.server.store.resources)}/password", PASSWORD)
     own(stack, "red")
+    stack.up(acknowledge=stack.held()["removed"]["digest"])
 
 
 def lose_the_login_at_the_proxy(stack):

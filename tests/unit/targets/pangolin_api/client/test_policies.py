@@ -48,6 +48,10 @@ def everything(server, client):
     return AccessPolicy(blocked=True, sso=True, rules=rules, pincode="", links=1, **lists)
 
 
+def comparable(live):
+    return replace(live, unread=str(live.unread), hides_users=str(live.hides_users))
+
+
 def audited(server, client, asked=ALL_LISTS):
     """Check that `whole` finds what the single reads do, and return its requests."""
     plain, reader = client.reader, client_of(server).reader
@@ -63,7 +67,7 @@ def audited(server, client, asked=ALL_LISTS):
         single = private.live(plain, row.id, asked) if row.private else plain.live(row.id, asked)
         if row.private:  # only a write needs these
             del single.fields["niceId"], single.fields["subdomain"]
-        assert replace(live, unread=str(live.unread)) == replace(single, unread=str(single.unread))
+        assert comparable(live) == comparable(single)
         assert policy == policies.read(plain, row, None, policies.EVERYTHING)
     return sent
 
@@ -243,7 +247,7 @@ def test_who_gets_in_is_read_although_the_targets_are_refused():
 
         why, policy = policies.whole(reader, reader.resources()[0], members, Access())
 
-        assert "listTargets" in why
+        assert "listTargets" in str(why)
         assert policy == expected
 
 

@@ -1,0 +1,193 @@
+"""Holds the deletion of a resource that has something which pic cannot make again.
+
+Such a host is *closed* in place of being deleted: pic blocks it, and holds the change as `removed`.
+Its entry in the register stays as it was, so the host opens again as soon as a source of its
+namespace can be deployed. A removal that is held for another cause stays online, and its hold
+names the loss. `pic.planning.ownership.hand_made` says what counts.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from pic.core.text import enumerated
+from pic.model import serialise
+from pic.model.notices import Verdict
+from pic.model.plan import LiveResource
+from pic.model.register import GoneBy, HostEntry
+from pic.planning.desired import Desired
+from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, HostSubjects
+from pic.planning.guard.verdicts import Verdicts, removal
+from pic.planning.hosts import effective_access
+from pic.planning.ownership import hand_made
+from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.next_register import with_protection_by_others
+
+_CLOSED = "is closed to all visitors"
+_CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
+_UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
+_UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approve the removal"
+
+
+class Deletions:
+    """Examines each resource that the guard would otherwise let a run delete.
+
+    Attributes:
+        at_stake: The hosts that a run has to read whole for this.
+        changes: The changes that need an approval, with the deletions among them.
+        postponed: The moves of closed hosts. They are offered only once the host is deleted.
+        closing: The version of the entry of each open host that is closed in place of its removal.
+    """
+
+    def __init__(
+        self,
+        request: PlanRequest,
+        hosts: HostSubjects,
+        desired: Desired,
+        verdicts: Verdicts,
+        changes: Sequence[GuardedChange],
+    ) -> None:
+        self._request, self._desired, self._verdicts = request, desired, verdicts
+        self.at_stake: set[str] = set()
+        self.postponed: list[GuardedChange] = []
+        self.closing: dict[str, str] = {}
+        by_id: dict[str, list[GuardedChange]] = defaultdict(list)
+        for change in changes:
+            by_id[change.subject.id].append(change)
+        removed = {it.id for it in verdicts.removed}
+        for host in verdicts.removed:
+            if isinstance(host, HostSubject):
+                by_id[host.id] = self._of_removal(host, by_id[host.id])
+        for host in hosts.known.values():
+            if host.id not in removed and _is_replaced(host):
+                by_id[host.id] = self._of_replacement(host, by_id[host.id])
+        self.changes = [change for of_one in by_id.values() for change in of_one]
+
+    def _of_removal(self, host: HostSubject, changes: list[GuardedChange]) -> list[GuardedChange]:
+        """Return the changes to hold for a host that no source keeps, given those found so far."""
+        if any(it.verdict in REMOVALS for it in changes):
+            return [self._held_anyway(it, host) for it in changes]
+        if host.live is None or self._verdicts.is_deleted_on_purpose(host):
+            return changes
+        loss = self._loss(host)
+        if not loss:
+            return changes
+        self.postponed += changes
+        if not host.is_closed:
+            self.closing[host.id] = f"{host.entry.since}/{host.entry.serial}"
+        cause = self._desired.removal_reasons.get(host.live.key)
+        why = cause.text if cause else "only another namespace asks for the host"
+        return [self._closing(host, f"{why}. Deleting the host {loss}. {_UNDO_REMOVAL}")]
+
+    def _held_anyway(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
+        """Return a removal that is held for another cause, with what its approval would lose."""
+        if change.verdict not in REMOVALS:
+            return change
+        change = _naming(change, self._loss(host))
+        return replace(change, meanwhile=_CLOSED) if host.is_closed else change
+
+    def _of_replacement(
+        self, host: HostSubject, changes: list[GuardedChange]
+    ) -> list[GuardedChange]:
+        """Return the changes to hold for a host that turns private or public, as above."""
+        # The offer of such a move has said that the host gets a new resource.
+        if host.id in self._desired.approved_moves or self._verdicts.is_preview(host):
+            return changes
+        loss = self._loss(host)
+        if not loss:
+            return changes
+        if host.live and host.live.policy.private:
+            # To leave the private network is a widening, which no limit may now let through.
+            passing = [it for it in self._verdicts.unapproved_widenings if it.subject.id == host.id]
+            return [replace(_naming(it, loss), ignores_limit=True) for it in changes + passing]
+        # One approval covers all changes of the host. The entry of a closed host stays as it is, so
+        # it could not keep the approval of only some.
+        reason = f"a private host needs a new resource. Deleting the public one {loss}"
+        reason = ". Besides, ".join((reason, *(it.reason for it in changes)))
+        tokens = tuple(token for it in changes for token in it.tokens)
+        return [replace(self._closing(host, f"{reason}. {_UNDO_PRIVATE}"), tokens=tokens)]
+
+    def _loss(self, host: HostSubject) -> str:
+        """Return what the deletion of a host does, as in "would lose its password"; or nothing."""
+        live = host.live
+        # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
+        if live is None or not live.is_observed or live.port:
+            return ""
+        self.at_stake.add(host.id)
+        words = hand_made.in_words(live, self._request.memory)
+        losses = []
+        if words:
+            losses.append(f"would lose {enumerated(words)}, which pic cannot make again")
+        if live.read_failure:
+            losses.append(f"may lose what pic failed to read ({live.read_failure})")
+        return ", and ".join(losses)
+
+    def _closing(self, host: HostSubject, reason: str) -> GuardedChange:
+        """Return the held deletion of a host that is closed in the meantime."""
+        is_refused = self._verdicts.nothing_survives and not host.is_closed
+        change = removal(Verdict.REMOVED, host, reason)
+        return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else _CLOSED)
+
+
+def _is_replaced(host: HostSubject) -> bool:
+    """Say whether a live host turns private or public, for which Pangolin needs a new resource."""
+    if host.live is None or host.planned is None:
+        return False
+    return effective_access.is_replaced(host.planned, host.live)
+
+
+def _naming(change: GuardedChange, loss: str) -> GuardedChange:
+    """Return a change whose reason says what its approval would lose, if anything."""
+    if not loss:
+        return change
+    return replace(change, reason=f"{change.reason}. Approving deletes its resource, and {loss}")
+
+
+def close(
+    builder: PlanBuilder,
+    request: PlanRequest,
+    hosts: HostSubjects,
+    held: Collection[GuardedChange],
+    verdicts: Verdicts,
+) -> None:
+    """Block the hosts whose deletion is held, and the closed ones that no source can open.
+
+    A refused run closes no further host.
+    """
+    to_close: dict[str, HostSubject] = {}
+    for name in hosts.closed:
+        declared, host = builder.resources.get(name), hosts.live(name)
+        # `held` means that the host is declared in its live form, and not as a source asks.
+        if host and declared and declared.held:
+            to_close[name] = host
+    if not request.protects_only:
+        for change in held:
+            if change.closes and isinstance(change.subject, HostSubject):
+                to_close[change.subject.id] = change.subject
+    for name, host in to_close.items():
+        if host.live:
+            builder.put(name, _blocked(host.live))
+            builder.closed[name] = _closed_entry(host, request.memory.now, verdicts)
+
+
+def _blocked(live: LiveResource) -> Hold:
+    """Return a host with a block, and otherwise exactly as it is, even if others have edited it."""
+    kept = live_form(live)
+    spec = replace(kept.spec, http=replace(kept.spec.http, block_access=True))
+    return Hold(replace(kept, spec=spec, keeps_rename=True))
+
+
+def _closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
+    """Return the entry of a closed host: the one that it had, with the time of its closing."""
+    # The protection from the dashboard must be remembered if someone deletes the resource there.
+    # The entry takes a block from the dashboard as pic's own, so that lifting it needs an approval.
+    entry = replace(host.entry, block_access=host.approved.blocked)
+    entry = with_protection_by_others(entry, host.approved)
+    entry = replace(entry, gone="", spec_hash=serialise.UNSETTLED, reopened=False)
+    if entry.closed:
+        return entry
+    # A host that only changes its visibility has never counted towards the limit on removals.
+    is_exempt = host.planned is not None or verdicts.is_exempt(host)
+    return replace(entry, closed=now, gone_by=GoneBy.OWNER if is_exempt else GoneBy.PIC)

@@ -1,0 +1,92 @@
+"""Finds what a resource in Pangolin has that pic cannot make again. No I/O.
+
+That is any access from the dashboard, a share link, and a header that no annotation gives. pic
+tells these from its own work by the host's entry in the register.
+"""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import Any
+
+from pic.model import unmanaged
+from pic.model.access import Access, HeaderNames, header_names
+from pic.model.pass_through import HOST_HEADER
+from pic.model.plan import LiveResource
+from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
+from pic.model.register import HostEntry
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.next_register import entry_of_live
+
+
+def in_words(live: LiveResource, memory: Memory) -> list[str]:
+    """Return what would be lost with a resource, such as "its password", but never a value."""
+    words = list(unmanaged.in_words(access(live, memory)))
+    entry = _entry(live, memory)
+    if live.policy.emails == () and not entry.access.emails:
+        # The whitelist is on, and its addresses are unread or there are none.
+        words.append("its whitelist")
+    own = entry.access.filled_from(memory.access_to_clear(live.host))
+    return words + _headers(live.headers, own)
+
+
+def access(live: LiveResource, memory: Memory) -> AccessPolicy:
+    """Return the part of a resource's access that pic has not set.
+
+    For example, pic has set the role Devs, and the resource has Devs, Ops and a password. The
+    result then has the role Ops and the password. What the key may not list is left out.
+    """
+    entry, found = _entry(live, memory), live.policy
+    # A hold may have copied a login or rules from the dashboard into the entry.
+    copied = entry.unmanaged
+    own_rules = [it for it in entry.access.rules or () if it not in copied.rules]
+    has_own_login = entry.sso and not copied.sso
+    # A private host always has a login, and a withheld one may have got it for the hold.
+    is_stand_in = entry.withheld and not copied.sso
+    # An unconfirmed write may have failed to remove something that pic had set.
+    to_clear = memory.access_to_clear(live.host)
+
+    parts: dict[str, Any] = {lock: "" for lock in found.locks if lock not in entry.access.locks}
+    parts[Part.RULES] = _without(found.rules, own_rules)
+    for part in (*MEMBERS, Part.EMAILS):
+        parts[part] = _without(getattr(found, part) or (), getattr(entry.access, part) or ())
+    by_hand = {
+        str(part): value
+        for part, value in parts.items()
+        if value != () and part not in found.unlistable and getattr(to_clear, part) is None
+    }
+    return replace(
+        OPEN,
+        sso=found.sso and not (has_own_login or is_stand_in or found.private),
+        links=found.links,
+        clients=found.clients,
+        certificate=found.certificate,
+        **by_hand,
+    )
+
+
+def _entry(live: LiveResource, memory: Memory) -> HostEntry:
+    """Return what pic has set. An expired entry counts, since a deletion may have failed."""
+    return memory.register.hosts.get(live.host) or entry_of_live(live)
+
+
+def _without(values: Iterable[object], own: Sequence[object]) -> tuple[object, ...]:
+    """Return the values that are not among pic's own."""
+    return tuple(it for it in values if it not in own)
+
+
+def _headers(live: HeaderNames, own: Access) -> list[str]:
+    """Return the words for the headers that pic has not set."""
+    words = []
+    for noun, names, own_lines in (
+        ("request headers", live.request, own.headers),
+        ("response headers", live.response, own.response_headers),
+    ):
+        # An empty list means that pic has begun to remove its headers.
+        if own_lines == ():
+            continue
+        own_names = header_names(own_lines or ())
+        if by_hand := [it for it in names if it not in own_names]:
+            words.append(f"its {noun} ({', '.join(by_hand)})")
+    if live.host and HOST_HEADER not in own.pass_through:
+        words.append("its Host header")
+    return words
