@@ -11,6 +11,7 @@ from dev.controlplane.crds import GATEWAY_API
 from dev.gateway_api.objects import gateway, listener, parent, route, rule
 from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
+from pic.model.names import BUCKET_LABEL
 from pic.model.resource_id import ResourceId
 from tests.engine.records import IP, MANUAL
 from tests.engine.stage import open_stage
@@ -21,6 +22,8 @@ from tests.support.pangolin_client import client_of
 NAME, STACK_ID = "shop", "0123456789abcdef"
 APPS = [f"{way}{number}" for number in range(10) for way in ("own", "controller", "route")]
 PREFIX = "pangolin.ingress.k8s.io/"
+CONFIG_MAPS = f"/api/v1/namespaces/{NAME}/configmaps"
+REGISTER = f"{CONFIG_MAPS}?labelSelector={BUCKET_LABEL}"
 PORTS = {"ports": [{"name": "web", "port": 80}, {"name": "websecure", "port": 443}]}
 
 
@@ -75,6 +78,25 @@ def sync(stage, apps):
             stage.ingress(app, app, annotations=annotations, class_name=class_name)
 
 
+def backup_of(stage):
+    """Return the state, and the register without the fields that the API server fills in."""
+    register = []
+    for item in stage.cluster.api.request("GET", REGISTER)["items"]:
+        kept = {it: item["metadata"][it] for it in ("name", "labels", "annotations")}
+        register.append({"metadata": kept, "data": item["data"]})
+    assert register
+    return stage.state_file.read_text(), register
+
+
+def restore(stage, backup, parts):
+    state, register = backup
+    if "state" in parts:
+        stage.state_file.write_text(state)
+    if "register" in parts:
+        for item in register:
+            stage.cluster.api.request("POST", CONFIG_MAPS, item)
+
+
 def passwords(pangolin):
     """Return the id of each resource, and the password that is in force there."""
     store = pangolin.store
@@ -104,27 +126,35 @@ def deploy(stage, way):
 
 
 @pytest.mark.parametrize(
-    ("way", "keeps_state"), [("pic", False), ("pulumi", False), ("pulumi", True)]
+    ("way", "restored"),
+    [
+        ("pic", "nothing"),
+        ("pulumi", "register"),
+        ("pulumi", "state"),
+        ("pic", "register and state"),
+        ("pulumi", "register and state"),
+    ],
 )
-def test_every_host_and_record_survives_a_move_to_an_empty_cluster(tools, way, keeps_state):
+def test_every_host_and_record_survives_a_move_to_an_empty_cluster(tools, way, restored):
     with Pangolin() as pangolin, PiHole(records=MANUAL) as pihole:
         pangolin.store.domain("home", f"{NAME}.example")
         with new_cluster(tools, pangolin, pihole) as old:
             sync(old, APPS)
             deploy(old, "pic")
-            old_id, state = old.cluster.id, old.state_file.read_text()
+            old_id, backup = old.cluster.id, backup_of(old)
         before = with_passwords(pangolin)
         assert len(before) == len(pihole.lines) - len(MANUAL) == len(APPS)
 
         with new_cluster(tools, pangolin, pihole) as new:
-            if keeps_state:
-                new.state_file.write_text(state)
+            restore(new, backup, restored)
             sync(new, APPS[:15])
             refused = new.pic("up", "--config", f"clusterId={old_id}")
             assert refused.code == 3
             assert mentions(refused.err, f"clusterId to {new.cluster.id}", "piholeTakeOver to pic")
             new.settings(piholeTakeOver="pic")
 
+            previewed = new.pulumi("preview")
+            assert previewed.code == 0, previewed.printed
             for _ in range(2):
                 deploy(new, way)
                 held = {it["host"] for it in new.query("diff")["held"]}

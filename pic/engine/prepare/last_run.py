@@ -52,6 +52,8 @@ def register_is_incomplete(context: RunContext, outputs: Raw) -> bool:
         for digit, serial in written.items()
     ):
         return True
+    if any(stored.is_from_elsewhere(it, snapshot.cluster_id) for it in stored.buckets):
+        return True
     entries = stored.records
     for record in snapshot.records or ():
         entry = entries.get(record_id(record)) if record.ours else None

@@ -4,7 +4,7 @@ from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
 from pic.model.plan import FIELD_MANAGER, Plan, Snapshot
-from pic.model.register import Register
+from pic.model.register import Register, StateMemory
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
@@ -34,7 +34,10 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
     stored = (snapshot.registers or {}).get(stack, Register())
     live = {*stored.parts, *stored.unreadable}
     namespace, planned = register_namespace(settings), plan.register or Register()
-    moving = snapshot.state.moving if snapshot.state else frozenset()
+    state = snapshot.state or StateMemory()
+    # In a new cluster the engine replaces each ConfigMap that its state has, and it refuses to
+    # replace what it is told to import.
+    importable = live - (state.of_old_cluster - state.moving)
     buckets = []
     for digit, data in register.data(planned).items():
         name = names.register_name(stack.removeprefix(f"{PROJECT}."), digit)
@@ -56,10 +59,12 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
             },
             "data": data,
         }
-        import_id = f"{namespace}/{name}" if digit in live else ""
+        import_id = f"{namespace}/{name}" if digit in importable else ""
         # A bucket leaves its former namespace only once the new one has it.
         buckets.append(
-            Declaration(names.bucket_name(digit), inputs, import_id, creates_first=digit in moving)
+            Declaration(
+                names.bucket_name(digit), inputs, import_id, creates_first=digit in state.moving
+            )
         )
     provider = kubernetes.provider(snapshot.cluster_id, settings)
     return Declarations(
