@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from pic.core.frozen import frozen
 from pic.core.text import enumerated
 from pic.model import serialise
 from pic.model.notices import Verdict
@@ -29,6 +30,36 @@ _CLOSED = "is closed to all visitors"
 _CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
 _UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
 _UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approve the removal"
+
+
+@frozen
+class _Loss:
+    """What is lost with a resource; false if pic can make it again.
+
+    Attributes:
+        words: What pic has found, such as "its password".
+        read_failure: Why there may be more.
+    """
+
+    words: tuple[str, ...] = ()
+    read_failure: str = ""
+
+    def __bool__(self) -> bool:
+        return bool(self.words or self.read_failure)
+
+    def __str__(self) -> str:
+        """Return what a deletion does, as in "would lose its password"."""
+        losses = []
+        if self.words:
+            losses.append(f"would lose {enumerated(self.words)}, which pic cannot make again")
+        if self.read_failure:
+            losses.append(f"may lose what pic failed to read ({self.read_failure})")
+        return ", and ".join(losses)
+
+    @property
+    def in_digest(self) -> tuple[str, ...]:
+        """What an approval covers. The text of a failure may differ from run to run."""
+        return (*self.words, "unread") if self.read_failure else self.words
 
 
 class Deletions:
@@ -79,7 +110,7 @@ class Deletions:
             self.closing[host.id] = f"{host.entry.since}/{host.entry.serial}"
         cause = self._desired.removal_reasons.get(host.live.key)
         why = cause.text if cause else "only another namespace asks for the host"
-        return [self._closing(host, f"{why}. Deleting the host {loss}. {_UNDO_REMOVAL}")]
+        return [self._closing(host, f"{why}. Deleting the host {loss}. {_UNDO_REMOVAL}", loss)]
 
     def _held_anyway(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
         """Return a removal that is held for another cause, with what its approval would lose."""
@@ -107,27 +138,21 @@ class Deletions:
         reason = f"a private host needs a new resource. Deleting the public one {loss}"
         reason = ". Besides, ".join((reason, *(it.reason for it in changes)))
         tokens = tuple(token for it in changes for token in it.tokens)
-        return [replace(self._closing(host, f"{reason}. {_UNDO_PRIVATE}"), tokens=tokens)]
+        return [replace(self._closing(host, f"{reason}. {_UNDO_PRIVATE}", loss), tokens=tokens)]
 
-    def _loss(self, host: HostSubject) -> str:
-        """Return what the deletion of a host does, as in "would lose its password"; or nothing."""
+    def _loss(self, host: HostSubject) -> _Loss:
+        """Return what the deletion of a host would lose."""
         live = host.live
         # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
         if live is None or not live.is_observed or live.port:
-            return ""
+            return _Loss()
         self.at_stake.add(host.id)
-        words = hand_made.in_words(live, self._request.memory)
-        losses = []
-        if words:
-            losses.append(f"would lose {enumerated(words)}, which pic cannot make again")
-        if live.read_failure:
-            losses.append(f"may lose what pic failed to read ({live.read_failure})")
-        return ", and ".join(losses)
+        return _Loss(tuple(hand_made.in_words(live, self._request.memory)), live.read_failure)
 
-    def _closing(self, host: HostSubject, reason: str) -> GuardedChange:
+    def _closing(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
         """Return the held deletion of a host that is closed in the meantime."""
         is_refused = self._verdicts.nothing_survives and not host.is_closed
-        change = removal(Verdict.REMOVED, host, reason)
+        change = replace(removal(Verdict.REMOVED, host, reason), loses=loss.in_digest)
         return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else _CLOSED)
 
 
@@ -138,11 +163,12 @@ def _is_replaced(host: HostSubject) -> bool:
     return effective_access.is_replaced(host.planned, host.live)
 
 
-def _naming(change: GuardedChange, loss: str) -> GuardedChange:
+def _naming(change: GuardedChange, loss: _Loss) -> GuardedChange:
     """Return a change whose reason says what its approval would lose, if anything."""
     if not loss:
         return change
-    return replace(change, reason=f"{change.reason}. Approving deletes its resource, and {loss}")
+    reason = f"{change.reason}. Approving deletes its resource, and {loss}"
+    return replace(change, reason=reason, loses=loss.in_digest)
 
 
 def close(

@@ -3,7 +3,8 @@
 A digest is a hash of the subject, the verdict, what the report shows, and the result: the
 namespace, the whole access, and the routes of a shared host. It also covers the serial of the
 subject's entry in the register. An approval raises that serial, so a digest works once. It covers
-nothing of another host, and nothing that the review of a pull request cannot know.
+nothing of another host. Apart from the loss that a held deletion names, it covers nothing that the
+review of a pull request cannot know.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -63,6 +64,8 @@ class Digests:
             result = [change.difference, self._result(subject)]
         if change.cause:
             result.append(change.tokens)
+        if change.loses:
+            result.append(change.loses)
         entry = self._entry(subject)
         return self._hash(change, result, entry.serial, entry.since)
 
@@ -78,12 +81,12 @@ class Digests:
 
         They stay valid after an upgrade. They hash other words for the old and the new value:
         `legacy_difference` in release 0.2, and `older_difference`, if there is one, before that.
-        Release 0.3 differs only for a change at a proxy.
+        Release 0.3 differs only for a change at a proxy. None of them, nor 0.4, covers a loss.
         """
         entry, legacy = change.subject.entry, change.legacy_difference
         difference = legacy if change.cause else change.difference
         return (
-            self.of(replace(change, difference=difference, cause="")),
+            self.of(replace(change, difference=difference, cause="", loses=())),
             self._hash(change, *legacy, entry.serial, entry.since),
             self._hash(change, *(change.older_difference or legacy), entry.serial, entry.since),
         )

@@ -331,6 +331,7 @@ class GuardedChange:
         cause: The routes and filters behind a change at a proxy. Many hosts may share them.
         is_take_over: Whether it is a take-over as a whole, of which nothing passes during a hold.
         closes: Whether it is a deletion for which the host is closed during the hold.
+        loses: What its approval deletes that pic cannot make again, in the words of `reason`.
         meanwhile: As in `Held`, like `is_withheld` and `opens`.
     """
 
@@ -350,6 +351,7 @@ class GuardedChange:
     cause: str = ""
     is_take_over: bool = False
     closes: bool = False
+    loses: tuple[str, ...] = ()
     meanwhile: str = ""
     is_withheld: bool = False
     opens: bool = False
