@@ -165,6 +165,23 @@ def test_an_approval_deletes_a_closed_host(lab):
     assert (lab.up("--acknowledge", digest(run, A)).code, A in lab.ids) == (0, False)
 
 
+def test_an_approval_does_not_cover_what_was_added_since(lab):
+    number, run = closed(lab)
+    dashboard.edit(lab.server, "a", "link", value=True)
+
+    again = lab.up("--acknowledge", digest(run, A))
+
+    assert (again.held, lab.ids[A]) == ({A: {"removed"}}, number)
+    assert (lab.up("--acknowledge", digest(again, A)).code, A in lab.ids) == (0, False)
+
+
+def test_reports_say_that_a_host_is_closed_and_that_an_approval_deletes_it(lab):
+    closed(lab)
+
+    assert "pic has closed it" in " ".join(lab.pic("status").out.split())
+    assert "To delete it, run pic up" in " ".join(lab.pic("explain", A).out.split())
+
+
 def test_a_closed_host_is_deleted_once_it_has_nothing_to_lose(lab):
     closed(lab)
     dashboard.edit(lab.server, "a", "password", value=False)

@@ -17,7 +17,7 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Ingress, Key
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
-from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop
+from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop, Verdict
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
@@ -280,7 +280,10 @@ class Explanation(HostOrPort):
         # reject the digest, so the report does not offer it.
         if held.digest in self.unoffered:
             return "pic leaves what was set in Pangolin, so change it there"
-        return f"To approve the change, {wording.step(Approve(held.digest))}"
+        step = wording.step(Approve(held.digest))
+        if held.verdict in (Verdict.REMOVED, Verdict.OUTSIDE):
+            return f"To keep it, undo the change. To delete it, {step}"
+        return f"To approve the change, {step}"
 
     @property
     def is_kept(self) -> bool:

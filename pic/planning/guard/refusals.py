@@ -218,9 +218,11 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
     hosts = [it.host for it in changes.removed] + [it.live.host for it in changes.moved]
     hosts += sorted(changes.closing.keys() - set(hosts))
+    # A closed host counts only if it is listed, as by `pic destroy`.
+    host_count = max(changes.live_count - changes.closed_count, len(hosts))
     records = [f"{it.host} ({it.ip})" for it in changes.records.removed]
     for none_survives, noun, count, removals in (
-        (changes.no_host_survives, "host", changes.live_count - changes.closed_count, hosts),
+        (changes.no_host_survives, "host", host_count, hosts),
         (changes.no_record_survives, "DNS record", changes.records.live_count, records),
     ):
         if none_survives:

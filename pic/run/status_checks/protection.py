@@ -77,6 +77,8 @@ def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
             message = "a hold keeps rules that refuse every visitor"
         advice = "Approve or undo its held change, or follow its warning"
         yield HostProblem(Link.PROTECTION, ReadyState.ERROR, message, advice=advice)
+    elif is_blocked and host.entry.closed:
+        yield remark("pic has closed it in place of deleting it")
     elif is_blocked and host.planned and host.planned.spec.policy.blocked:
         yield remark("it stays blocked for now, although its sources ask for no block")
 
