@@ -50,6 +50,9 @@ class Strays:
             elif live.backends in [{it} for it in NAMESPACES]:
                 self._strays[host] = Stray(stack, live.key, *live.backends)
 
+    def is_awaited(self, host):
+        return host in self._strays
+
     def _is_of_operator(self, host):
         return host not in RECORDS and "a" in self._referee.elsewhere
 

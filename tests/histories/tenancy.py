@@ -82,7 +82,9 @@ class Tenancy:
 
     def _taken(self, lives, held, *, is_done):
         detail = f"{sorted(self._owners)} own {lives}"
-        if lives and self._owners.isdisjoint(self._asking):
+        # In a new cluster, the routes of the owners may still arrive.
+        is_awaited = "moved" in held and self._referee.strays.is_awaited(COMMON_HOST)
+        if lives and self._owners.isdisjoint(self._asking) and not is_awaited:
             if not self._before:
                 yield "a reserved host behind a Gateway goes to another namespace", detail
             elif is_done and held.isdisjoint(("removed", "outside")):

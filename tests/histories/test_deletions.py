@@ -526,6 +526,23 @@ def test_a_late_application_stays_online_whatever_was_restored(restored, outage)
         assert (world.violations, world.referee.sights["a"].lives) == ([], ())
 
 
+@pytest.mark.parametrize("restored", ["", "register", "both"])
+def test_a_disabled_neighbour_that_arrives_first_deletes_nothing(restored):
+    history = [
+        steps.Neighbour("red", "a", "HTTPRoute"),
+        steps.Apply("red/a", route="gateway"),
+        steps.Up(acknowledge="a"),
+        steps.Edit("a", "password", value=True),
+        steps.Rebuild(restored=restored),
+        steps.Up(),
+    ]
+
+    world = replaying.replay(history)
+
+    assert not world.violations, replaying.account(world)
+    assert len(world.referee.sights["a"].lives) == 1
+
+
 def test_after_a_rebuild_the_gateway_of_another_namespace_gets_a_host_only_as_a_move():
     routes = [steps.Apply(it, route="hosted") for it in ("blue/a", "red/a")]
     history = [steps.Apply("red/a"), steps.Up(), steps.Rebuild(), *routes]

@@ -506,8 +506,13 @@ class HostSubjects:
         """Say whether a live host still has sources, and each has `enabled: "false"` itself.
 
         A dropped opt-in or a Gateway's default does not count, since a sync tool may cause those.
+        Nor does a source of an awaited host that may never have asked for it.
         """
         sources = self._remaining_sources(subject, desired)
+        if not isinstance(subject, HostSubject):
+            return False
+        if subject.is_awaited and not any(_has_asked(it, subject.entry) for it in sources):
+            return False
         switches = (annotations.read(source.annotations).enabled for source in sources)
         return bool(sources) and all(it is Switch.OFF for it in switches)
 
@@ -712,10 +717,15 @@ def _is_off(source: Ingress, desired: Desired) -> bool:
 
 def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
     """Say whether the register has a source for a host, or pic has forgotten its sources."""
+    knows_all = host.entry.proxy is not None and bool(host.entry.proxy.sources)
+    return _has_asked(source, host.entry) or (host.is_awaited and not knows_all)
+
+
+def _has_asked(source: Ingress, entry: HostEntry) -> bool:
+    """Say whether the entry of a host names a source."""
     from pic.planning.hosts.proxies.virtual_hosts import mark_of  # noqa: PLC0415 - few runs need it
 
-    entry = host.entry
-    if host.is_awaited or source.owner.entry == entry.source:
+    if source.owner.entry == entry.source:
         return True
     return entry.proxy is not None and mark_of(source.about) in entry.proxy.sources
 
