@@ -229,7 +229,9 @@ def test_a_host_that_was_protected_by_hand_does_not_come_back_public(site):
     assert [hosts[site.host(it)]["access"] for it in words] == ["login", "rules-only"]
     for word in words:
         site.stage.cluster.delete("Ingress", site.stage.name, word)
-    pic(site, 0, "up")
+    pic(site, HELD, "up")
+    gets(site, locked=REFUSED, office=REFUSED)
+    site.up()
 
     for word in words:
         site.ingress(word, {})
