@@ -66,7 +66,10 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
     ]
     stage.delete_ingress("shop")
     assert requests(public) == [
-        *(*lists, "GET /resource/2", OPENAPI, LIST),
+        *(*lists, "GET /org/home/roles", "GET /org/home/users"),
+        # pic reads the whole resource, to see whether it could make it again.
+        *("GET /resource/2", "GET /resource/2/targets", "GET /org/home/access-tokens"),
+        *(OPENAPI, LIST),
         *("DELETE /resource/2", "GET /resource/2", LIST),
     ]
     assert requests(public) == lists
