@@ -321,7 +321,8 @@ def test_a_cancel_ends_every_child_and_its_descendants(
     host.calls.Cancel(Empty())
 
     assert list(call) == [proto.RunPluginResponse(exitcode=-signal.SIGTERM)]
-    assert all(map(is_gone, pids))
+    # The host can wait only for its own child. The grandchild dies when the kernel next runs it.
+    until(lambda: all(map(is_gone, pids)), "the provider and its child end")
 
 
 @pytest.mark.slow
@@ -338,7 +339,7 @@ def test_a_signal_ends_the_host_quietly_with_its_children(
         call.cancel()
 
     assert (host.process.returncode, printed, errors) == (0, "", "")
-    assert all(map(is_gone, pids))
+    until(lambda: all(map(is_gone, pids)), "the provider and its child end")
 
 
 def test_no_signal_is_lost_among_many_from_a_running_engine(script: Path) -> None:
