@@ -84,8 +84,6 @@ def test_a_renamed_stack_keeps_its_records(registry: Registry) -> None:
     asks_for(registry, "a", "b", "c")
     stage.pic("up")
     stage.workspace.pulumi("stack", "rename", "--stack", stage.name, f"{stage.name}x")
-    # The register has the old name, so only this run makes the records known under the new one.
-    stage.workspace.pic("up", "--stack", f"{stage.name}x")
     asks_for(registry, "a", "b")
 
     for _ in range(2):

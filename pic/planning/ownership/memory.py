@@ -490,7 +490,8 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         adopted = _with_awaited(adopted, snapshot)
     # The state fills the gaps of the register. The live hosts show which entries wrongly say
     # "private".
-    complete = _with_visibility(_with_state(register, carried, snapshot), snapshot, ownership)
+    with_state = _with_state(register, carried, snapshot, ownership)
+    complete = _with_visibility(with_state, snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     # Register and state can disagree on the host of an object, for example if the register is from
@@ -566,7 +567,24 @@ def _awaited(entry: Entry) -> Entry:
     return replace(entry, held=tuple(sorted({*entry.held, AWAITED})))
 
 
-def _with_state(register: Register, carried: Register, snapshot: Snapshot) -> Register:
+def _records_known_here(snapshot: Snapshot, stack_id: str) -> set[str]:
+    """Return the DNS records that a stack has stored in this cluster, under any of its names.
+
+    After `pulumi stack rename`, the register still has the old name. The id of the stack stays.
+    """
+    known = set()
+    for stored in (snapshot.registers or {}).values():
+        for name, entry in _with_awaited(stored, snapshot).records.items():
+            bucket = stored.buckets.get(bucket_of(entry.host))
+            is_own = bucket is not None and bucket.stack_id == stack_id
+            if is_own and not entry.gone and not {AWAITED, INFERRED}.intersection(entry.held):
+                known.add(name)
+    return known
+
+
+def _with_state(
+    register: Register, carried: Register, snapshot: Snapshot, ownership: Ownership
+) -> Register:
     """Return a register with the hosts, records and protections that Pulumi's state adds.
 
     If both have a host, the result has the protection of both.
@@ -603,8 +621,12 @@ def _with_state(register: Register, carried: Register, snapshot: Snapshot) -> Re
                 block_access=registered.block_access or deployed.block_access,
                 access=registered.access.filled_from(deployed.access),
             )
-    records = {it.record: _awaited(it) if has_register else it for it in state.records}
-    records |= {**register.records, **carried.records}
+    records = {**register.records, **carried.records}
+    only_in_state = [it for it in state.records if it.record not in records]
+    known_here = _records_known_here(snapshot, ownership.stack_id) if only_in_state else set()
+    for record in only_in_state:
+        is_awaited = has_register and record.record not in known_here
+        records[record.record] = _awaited(record) if is_awaited else record
     return replace(register, hosts=hosts, records=records)
 
 
