@@ -31,6 +31,7 @@ class Visitor:
     """Who asks: an address, and what Pangolin knows of it.
 
     Attributes:
+        regions: The UN M49 codes of the visitor's continent, and of the part of it.
         user: The id of the user who is signed in, if one is.
         roles: The ids of that user's roles.
         email: An address at which the visitor can read a mailed code.
@@ -54,6 +55,7 @@ class Visitor:
     link: str = ""
     client: int = 0
     certificate: bool = False
+    regions: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -131,17 +133,22 @@ def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
     address = ip_address(visitor.ip)
     match match:
         case "CIDR":
-            return address in ip_network(value, strict=False)
+            fits = address in ip_network(value, strict=False)
         case "IP":
-            return visitor.ip == value
+            fits = visitor.ip == value
         case "PATH":
-            return _glob(_resolved(path), _segments(value))
+            fits = _glob(_resolved(path), _segments(value))
         case "COUNTRY" | "COUNTRY_IS_NOT" | "ASN" if value in {"ALL", "AS0"}:
-            return match != "COUNTRY_IS_NOT" and not any(address in it for it in _PRIVATE)
+            fits = match != "COUNTRY_IS_NOT" and not any(address in it for it in _PRIVATE)
         case "COUNTRY" | "COUNTRY_IS_NOT":
-            return (value.upper() == visitor.country) == (match == "COUNTRY")
-        case _:  # a visitor has no region and no method here
-            return match == "ASN" and value.upper() == visitor.asn
+            fits = (value.upper() == visitor.country) == (match == "COUNTRY")
+        case "ASN":
+            fits = value.upper() == visitor.asn
+        case "REGION":
+            fits = value in visitor.regions
+        case _:
+            fits = False
+    return fits
 
 
 def _segments(path: str) -> list[str]:

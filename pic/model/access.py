@@ -6,23 +6,21 @@ pic has set there before.
 
 import re
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import field, fields, replace
-from ipaddress import ip_address, ip_network
+from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model.pass_through import NO_VALUES, OPTIONS, Option, OptionValues
+from pic.model.rule_kinds import RULE_KINDS, RuleKind
+from pic.model.rule_values import COUNTRIES, is_every_path
 
 ALLOW, DENY, PASS = "allow", "deny", "pass"
 # How far a visitor gets whom a rule concerns, the least first.
 OPENNESS = (DENY, PASS, ALLOW)
 # The login methods with a value from a Secret: their parts of `Access`, and their words.
 LOCKS = {"password": "password", "pincode": "PIN", "basic_auth": "basic login"}
-OTHER_COUNTRY = "country-is-not"
-# Values of rules that concern every visitor.
-_EVERYONE = frozenset({"0.0.0.0/0", "::/0", "ALL"})
 
 
 @frozen
@@ -34,7 +32,7 @@ class AccessRule:
 
     Attributes:
         action: `allow` opens, `deny` refuses, `pass` asks for the login.
-        match: `cidr`, `ip`, `path`, `country`, `country-is-not`, `region` or `asn`.
+        match: The name of its kind, such as `cidr`. A newer Pangolin may have one that pic lacks.
         spelling: The match and the value as they were given.
     """
 
@@ -46,10 +44,16 @@ class AccessRule:
     def __post_init__(self) -> None:
         object.__setattr__(self, "spelling", self.spelling or (self.match, self.value))
         object.__setattr__(self, "match", self.match.replace("_", "-"))
-        object.__setattr__(self, "value", _normal(self.match, self.value))
+        if kind := self.kind:
+            object.__setattr__(self, "value", kind.normal(self.value))
 
     def __str__(self) -> str:
         return f"{self.action} {self.match} {self.value}"
+
+    @property
+    def kind(self) -> RuleKind | None:
+        """What it looks at; None if pic does not know that. Such a rule protects nothing."""
+        return RULE_KINDS.get(self.match)
 
     @property
     def written(self) -> str:
@@ -64,14 +68,30 @@ class AccessRule:
     @property
     def is_total(self) -> bool:
         """Whether it fits every request. A range is of one IP version, and `ALL` skips some."""
-        return self.match == "path" and set(filter(None, self.value.split("/"))) == {"*"}
+        return self.match == "path" and is_every_path(self.value)
 
     @property
     def concerns_everyone(self) -> bool:
-        """Whether it fits about every visitor from the internet."""
-        if self.match == OTHER_COUNTRY:
-            return self.value != "ALL"  # nobody is outside all countries
-        return self.is_total or self.value in _EVERYONE
+        """Whether it fits about every visitor from the internet, or pic cannot rule that out."""
+        return self.kind is None or self.kind.fits_everyone(self.value)
+
+    @property
+    def names_visitors(self) -> bool:
+        """Whether it fits only some visitors, by something that a stranger cannot choose."""
+        return not (self.kind is None or self.kind.is_chosen_by_visitor or self.concerns_everyone)
+
+    @property
+    def is_possible(self) -> bool:
+        """Whether it can match any visitor. Earlier releases accepted some rules that cannot.
+
+        These cannot: a path with `?`, `//` or a broken percent escape, an unknown country, and an
+        address with an IPv6 zone such as `%eth0`.
+        """
+        if self.match == "path":
+            return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", self.written)
+        if self.match == "country":
+            return self.value in COUNTRIES
+        return not (self.match in ("ip", "cidr") and "%" in self.value)
 
     def covers(self, other: "AccessRule") -> bool:
         """Say whether it surely fits every request that another rule fits."""
@@ -89,22 +109,6 @@ class AccessRule:
         except ValueError:
             return False
         return inner[0] in outer and inner[-1] in outer
-
-
-def _normal(match: str, value: str) -> str:
-    """Return one spelling for all that mean the same. A value that cannot be read stays."""
-    if match == "path":
-        # Pangolin compares segments, so a slash at either end means nothing.
-        return f"/{value.removeprefix('/').removesuffix('/')}"
-    if match in ("cidr", "ip"):
-        with suppress(ValueError):
-            return str(ip_address(value) if match == "ip" else ip_network(value, strict=False))
-        return value
-    value = value.strip().upper()
-    if match == "asn" and value != "ALL":
-        number = value.removeprefix("AS").lstrip("0")
-        return f"AS{number}" if number else "ALL"
-    return value
 
 
 def rule(line: str) -> AccessRule:

@@ -273,8 +273,7 @@ def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
     if not (is_exhaustive(rules) and rules[-1].action == DENY):
         return False
     opening = [rule for rule in rules if rule.action != DENY]
-    is_open = any(rule.match == "path" or rule.concerns_everyone for rule in opening)
-    return not is_open and not _is_vast(opening)
+    return all(rule.names_visitors for rule in opening) and not _is_vast(opening)
 
 
 def _is_vast(rules: Iterable[AccessRule]) -> bool:

@@ -275,7 +275,7 @@ class Published:
         private_unread: Why Pangolin did not list its private resources; empty if it did, or if
             nothing made pic ask.
         response_headers: Whether it can set them; None if nothing made pic ask.
-        lacks_country_is_not: Whether it is known not to have that rule, which came with 1.20.
+        missing_rule_kinds: The names of the kinds of rule that it is known not to have.
         providers: The id of each identity provider by its name, or an empty id if several have
             that name; None if nothing made pic ask.
         providers_unread: Why Pangolin did not list them; empty if it did.
@@ -295,7 +295,7 @@ class Published:
     private_refused: bool = False
     private_unread: str = ""
     response_headers: bool | None = None
-    lacks_country_is_not: bool = False
+    missing_rule_kinds: frozenset[str] = frozenset()
     providers: Mapping[str, str] | None = None
     providers_unread: str = ""
 

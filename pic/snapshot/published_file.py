@@ -22,6 +22,7 @@ from pic.model.published import (
     User,
 )
 from pic.model.resource_id import ResourceId
+from pic.model.rule_kinds import RULE_KINDS
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import flag
 from pic.snapshot.strict import list_field, map_field
@@ -61,9 +62,14 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         **(_members(published.members) if published.members else {}),
         **({"privateUnread": published.private_unread} if published.private_asked else {}),
         **({} if headers is None else {"responseHeaders": headers}),
-        **({"lacksCountryIsNot": True} if published.lacks_country_is_not else {}),
+        **{_lacks_key(name): True for name in sorted(published.missing_rule_kinds)},
         **({} if published.providers is None else providers),
     }
+
+
+def _lacks_key(rule_kind: str) -> str:
+    """Return the key that says that Pangolin lacks a kind of rule, such as `lacksCountryIsNot`."""
+    return "lacks" + rule_kind.title().replace("-", "")
 
 
 def _members(members: Members) -> dict[str, object]:
@@ -120,7 +126,7 @@ def _published(body: Raw) -> Published:
         private_asked="privateUnread" in body,
         private_unread=text(body.get("privateUnread")),
         response_headers=flag(body, "responseHeaders"),
-        lacks_country_is_not="lacksCountryIsNot" in body,
+        missing_rule_kinds=frozenset(name for name in RULE_KINDS if _lacks_key(name) in body),
         providers=providers if "providers" in body else None,
         providers_unread=text(body.get("providersUnread")),
     )

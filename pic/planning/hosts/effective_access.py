@@ -8,7 +8,6 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, needing_approval
-from pic.planning.sources.access_values import is_possible
 
 # What the JSON of a review, and so the digest of a whole run, calls these losses.
 _JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}
@@ -126,14 +125,14 @@ def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:
     """
     if Part.RULES not in policy.managed:
         return policy
-    return replace(policy, rules=tuple(filter(is_possible, policy.rules)))
+    return replace(policy, rules=tuple(rule for rule in policy.rules if rule.is_possible))
 
 
 def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
     """Return pic's rules with each `deny` rule that someone has added, at its live position."""
     rules, position = list(own), 0
     for rule in live:
-        if rule not in rules and rule.action == DENY and is_possible(rule):
+        if rule not in rules and rule.action == DENY and rule.is_possible:
             rules.insert(position, rule)
         # The next added rule belongs after this one, as it does in the live list.
         if rule in rules:

@@ -5,34 +5,13 @@ parser is as strict as Pangolin, and stricter where a value is probably a mistak
 """
 
 import re
-from collections.abc import Callable, Mapping
-from ipaddress import ip_address, ip_network
 
 import yaml
 
 from pic.core import lists
-from pic.model.access import ALLOW, DENY, OTHER_COUNTRY, PASS, AccessRule
+from pic.model.access import ALLOW, DENY, PASS, AccessRule
 from pic.model.pass_through import HOST_PATTERN, Value, ValueType
-
-_ISO_3166 = """
-    AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR
-    BS BT BV BW BY BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE DJ DK DM DO DZ
-    EC EE EG EH ER ES ET FI FJ FK FM FO FR GA GB GD GE GF GG GH GI GL GM GN GP GQ GR GS GT GU GW
-    GY HK HM HN HR HT HU ID IE IL IM IN IO IQ IR IS IT JE JM JO JP KE KG KH KI KM KN KP KR KW KY
-    KZ LA LB LC LI LK LR LS LT LU LV LY MA MC MD ME MF MG MH MK ML MM MN MO MP MQ MR MS MT MU MV
-    MW MX MY MZ NA NC NE NF NG NI NL NO NP NR NU NZ OM PA PE PF PG PH PK PL PM PN PR PS PT PW PY
-    QA RE RO RS RU RW SA SB SC SD SE SG SH SI SJ SK SL SM SN SO SR SS ST SV SX SY SZ TC TD TF TG
-    TH TJ TK TL TM TN TO TR TT TV TW TZ UA UG UM US UY UZ VA VC VE VG VI VN VU WF WS YE YT ZA ZM
-    ZW
-"""
-# Beyond the standard, Pangolin knows two withdrawn codes, Asia/Pacific, and all countries.
-COUNTRIES = frozenset({*_ISO_3166.split(), "AN", "CS", "AP", "ALL"})
-# The continents and their parts, as the United Nations number them.
-_M49 = """
-    002 005 009 011 013 014 015 017 018 019 021 029 030 034 035 039 053 054 057 061 142 143 145 150
-    151 154 155
-"""
-
+from pic.model.rule_kinds import RULE_KINDS
 
 # Pangolin gives the role of administrators this name, which cannot be changed.
 ADMIN = "Admin"
@@ -54,8 +33,6 @@ _EMAIL = re.compile(
     r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
 )
 _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
-_GLOB = re.compile(r"(?!.*//)([-\w.~/*&=+!$'(),;:@#]|%[0-9A-Fa-f]{2})+", re.ASCII)
-_ASN = re.compile(r"ALL|(AS)?0*[1-9][0-9]*")
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
 _REPLACEMENT = re.compile(r"[!-_a-~]+")
@@ -159,14 +136,12 @@ def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
     where = f"a list of valid rules. In rule {number}"
     if action not in _ACTIONS:
         raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
-    if match not in _PARSER_BY_MATCH:
-        raise UnusableError(
-            f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(_PARSER_BY_MATCH))}"
-        )
+    if match not in RULE_KINDS:
+        raise UnusableError(f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(RULE_KINDS))}")
     if match in ("ip", "cidr") and "%" in value:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has an IPv6 zone. Remove the zone")
     try:
-        return AccessRule(action, match, _PARSER_BY_MATCH[match](value))
+        return AccessRule(action, match, RULE_KINDS[match].parse(value))
     except ValueError as error:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} is {error}") from None
 
@@ -174,82 +149,6 @@ def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
 def _either(words: tuple[str, ...]) -> str:
     """Return words as a choice, such as "a, b or c"."""
     return f"{', '.join(words[:-1])} or {words[-1]}"
-
-
-def _cidr(value: str) -> str:
-    """Return an address range in normal form, or raise a ValueError that says what is wrong."""
-    if "/" not in value:
-        raise ValueError("not an address range. Use ip, or add a prefix length such as /32")
-    try:
-        return str(ip_network(value))
-    except ValueError:
-        pass
-    try:
-        right = ip_network(value, strict=False)
-    except ValueError:
-        raise ValueError("not an address range") from None
-    raise ValueError(f"an address inside a range. Write {right}")
-
-
-def _ip(value: str) -> str:
-    """Return an IP address in normal form, or raise a ValueError."""
-    try:
-        return str(ip_address(value))
-    except ValueError:
-        raise ValueError("not an IP address") from None
-
-
-def _glob(value: str) -> str:
-    """Return the path of a rule, or raise a ValueError that says what a path may contain."""
-    if not _GLOB.fullmatch(value):
-        raise ValueError(
-            "not a valid path. A path may have * as a wildcard, and contains neither ? nor //"
-        )
-    # Not even the register should change if someone adds the first slash.
-    return f"/{value.removeprefix('/')}"
-
-
-def _country(value: str) -> str:
-    """Return a country code, or ALL, in upper case, or raise a ValueError."""
-    if value.upper() not in COUNTRIES:
-        raise ValueError("not a country code. Write an ISO 3166 code such as DE or GB, or ALL")
-    return value.upper()
-
-
-def _region(value: str) -> str:
-    """Return the number of a region, or raise a ValueError."""
-    if value not in _M49.split():
-        raise ValueError("not a region. Write its UN M49 code, such as 150 for Europe")
-    return value
-
-
-def _asn(value: str) -> str:
-    """Return an autonomous system number such as AS64500, or raise a ValueError."""
-    if not _ASN.fullmatch(value.upper()):
-        raise ValueError("not an autonomous system number. Write a number such as AS64500, or ALL")
-    return AccessRule(DENY, "asn", value).value
-
-
-_PARSER_BY_MATCH: Mapping[str, Callable[[str], str]] = {
-    "cidr": _cidr,
-    "ip": _ip,
-    "path": _glob,
-    "country": _country,
-    OTHER_COUNTRY: _country,
-    "region": _region,
-    "asn": _asn,
-}
-
-
-def is_possible(rule: AccessRule) -> bool:
-    """Say whether a rule can match any visitor. Earlier releases accepted some that cannot.
-
-    These cannot: a path with `?`, `//` or a broken percent escape, an unknown country, and an
-    address with an IPv6 zone such as `%eth0`.
-    """
-    if rule.match == "path":
-        return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.written)
-    return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
 
 
 def secret(text: str, namespace: str, inherited: str = "") -> str:

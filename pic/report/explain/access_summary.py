@@ -8,7 +8,7 @@ from dataclasses import field, replace
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
-from pic.model.access import ALLOW, DENY, LOCKS, OTHER_COUNTRY, AccessRule
+from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, is_exhaustive, reached
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
-_SUBJECTS = {"cidr": "from", "ip": "from", "path": "for", OTHER_COUNTRY: "from outside"}
 _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
 
@@ -183,7 +182,9 @@ class AccessMethods:
         )
 
     def _rule(self, rule: AccessRule, *, has_login: bool) -> str:
-        subject = f"requests {_SUBJECTS.get(rule.match, f'from {rule.match}')} {rule.value}"
+        subject = f"requests that match {rule.match} {rule.value} (which pic does not know)"
+        if rule.kind:
+            subject = f"requests {rule.kind.words} {rule.value}"
         fates = {ALLOW: "get in without a login" if has_login else "get in", DENY: "are refused"}
         fate = fates.get(rule.action, "must log in" if has_login else "get in")
         mark = self._mark(is_own=rule in self.own.rules)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pic.model.access import OTHER_COUNTRY, Access
+from pic.model.access import Access
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published
@@ -15,10 +15,13 @@ _MOST_NAMES = 10
 
 def problem(access: Access, published: Published | None, host: str) -> Problem | None:
     """Return which role, user or kind of rule does not exist; None if pic knows of none."""
-    matches = {it.match for it in access.rules or ()}
-    if published and published.lacks_country_is_not and OTHER_COUNTRY in matches:
-        message = f"{OTHER_COUNTRY} needs Pangolin 1.20. Update Pangolin, or remove that rule"
-        return Problem(Reason.INVALID_ANNOTATION, message, host)
+    for rule in access.rules or ():
+        if published and rule.kind and rule.match in published.missing_rule_kinds:
+            message = (
+                f"{rule.match} needs Pangolin {rule.kind.first_version}. Update Pangolin, or remove"
+                " that rule"
+            )
+            return Problem(Reason.INVALID_ANNOTATION, message, host)
     if published is None or published.members is None:
         return None
     for part, why in published.members.unread.items():

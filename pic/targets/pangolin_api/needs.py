@@ -8,10 +8,11 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.model.access import LOCKS, NAMES, OTHER_COUNTRY
+from pic.model.access import LOCKS, NAMES
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
+from pic.model.rule_kinds import NEWER_KINDS
 from pic.planning.ownership.memory import Memory, matches_settings
 from pic.planning.sources.annotations import PREFIX
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
@@ -43,7 +44,7 @@ class Needs:
         names: The private resources if the key may list them, since a new host may meet one.
         locks: The names in `access.LOCKS` that are in use.
         providers: The identity providers, since one is named.
-        country_is_not: Whether Pangolin has that rule.
+        rule_kinds: Which kinds of rule Pangolin has, since one is named that some versions lack.
     """
 
     members: bool = False
@@ -52,7 +53,7 @@ class Needs:
     locks: frozenset[str] = frozenset()
     names: bool = False
     providers: bool = False
-    country_is_not: bool = False
+    rule_kinds: bool = False
 
 
 NOTHING = Needs()
@@ -78,7 +79,7 @@ def of(raw: RawSnapshot) -> Needs:
         any(it.get("responseHeaderModifier") for it in _filters(raw)),
         used.intersection(LOCKS),
         providers=any(f"{PREFIX}sso-provider" in it for it in written),
-        country_is_not=OTHER_COUNTRY in rules,
+        rule_kinds=any(kind.name in rules for kind in NEWER_KINDS),
     )
 
 

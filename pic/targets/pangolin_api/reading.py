@@ -13,6 +13,7 @@ from pic.model.published import (
     Role,
     User,
 )
+from pic.model.rule_kinds import NEWER_KINDS
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, private
@@ -93,12 +94,16 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
         except PangolinError as error:
             # Only the hosts that name a provider have to wait.
             published = replace(published, providers={}, providers_unread=str(error))
-    if needs.response_headers or needs.country_is_not:
+    if needs.response_headers or needs.rule_kinds:
         # A dialect that pic remembers has only its word.
         said = reader.dialect if reader.dialect.update else dialect(reader.connection)
-        lacks = bool(said.matches) and "COUNTRY_IS_NOT" not in said.matches
+        missing = frozenset(
+            kind.name
+            for kind in NEWER_KINDS
+            if said.matches and kind.pangolin_name not in said.matches
+        )
         published = replace(
-            published, response_headers=said.response_headers, lacks_country_is_not=lacks
+            published, response_headers=said.response_headers, missing_rule_kinds=missing
         )
     if needs.private or needs.names:
         return _with_private(reader, published, is_needed=needs.private)

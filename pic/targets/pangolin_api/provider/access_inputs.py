@@ -4,6 +4,7 @@ A property that is absent leaves what Pangolin has. One that the last deployment
 absent now, ends it.
 """
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
@@ -18,8 +19,9 @@ LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
 NAMES = (*LISTS, *(option.field for option in OPTIONS))
 RULE_TYPE = "pangolin:index:Rule"
 ACTIONS = ("ACCEPT", "DROP", "PASS")
-# No annotation names METHOD, but a held host may have to keep such a rule.
-MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN", "COUNTRY_IS_NOT", "REGION", "METHOD")
+# A held host may have to keep a rule of a kind that pic does not know. The client checks the name
+# against those that the server has.
+_MATCH = re.compile(r"[A-Z][A-Z0-9_]*")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
 _SCHEMAS = {str: _TEXT, bool: _FLAG, int: _NUMBER}
 _RULE = ("action", "match", "value")
@@ -120,7 +122,7 @@ def _number(value: object) -> int:
 def problems(name: str, value: object) -> Iterator[str]:
     """Yield what is wrong with a property that is a list; raises as `decode` does."""
     for rule in decode({name: value})["rules"] or ():
-        if rule.action not in ACTIONS or rule.match not in MATCHES or not rule.value:
+        if rule.action not in ACTIONS or not _MATCH.fullmatch(rule.match) or not rule.value:
             yield f"{rule.action} {rule.match} {rule.value} is no rule"
 
 

@@ -1,0 +1,110 @@
+"""Has the one table of the kinds of access rule, such as `cidr` or `path`. No I/O.
+
+To add a kind, add a row here and its parser to `rule_values`. The annotation, the guard, the
+reports and the check of Pangolin's version all follow the row.
+"""
+
+from collections.abc import Callable
+
+from pic.core.frozen import frozen
+from pic.model import rule_values
+
+
+@frozen
+class RuleKind:
+    """What a rule looks at.
+
+    Attributes:
+        pangolin_name: Its name in Pangolin's API, such as `COUNTRY_IS_NOT`.
+        parse: Reads a value from an annotation, or raises a ValueError.
+        normal: Gives one spelling to all values that mean the same.
+        words: What stands between "requests" and the value in a report, such as "from country".
+        first_version: The first Pangolin that has it; empty if every supported one does.
+        is_chosen_by_visitor: Whether a visitor can choose the value, as with a path. To let such
+            requests pass is to let in every stranger who sends one.
+        fits_everyone: Says whether a normal value fits about every visitor from the internet.
+    """
+
+    pangolin_name: str
+    parse: Callable[[str], str]
+    normal: Callable[[str], str]
+    words: str
+    first_version: str
+    is_chosen_by_visitor: bool
+    fits_everyone: Callable[[str], bool]
+
+    @property
+    def name(self) -> str:
+        """Its name in an annotation, such as `country-is-not`."""
+        return self.pangolin_name.lower().replace("_", "-")
+
+
+_ROWS = (
+    RuleKind(
+        "CIDR",
+        parse=rule_values.parse_cidr,
+        normal=rule_values.normal_cidr,
+        words="from",
+        first_version="",
+        is_chosen_by_visitor=False,
+        fits_everyone=lambda value: value in ("0.0.0.0/0", "::/0"),
+    ),
+    RuleKind(
+        "IP",
+        parse=rule_values.parse_ip,
+        normal=rule_values.normal_ip,
+        words="from",
+        first_version="",
+        is_chosen_by_visitor=False,
+        fits_everyone=lambda _value: False,
+    ),
+    RuleKind(
+        "PATH",
+        parse=rule_values.parse_path,
+        normal=rule_values.normal_path,
+        words="for",
+        first_version="",
+        is_chosen_by_visitor=True,
+        fits_everyone=rule_values.is_every_path,
+    ),
+    RuleKind(
+        "COUNTRY",
+        parse=rule_values.parse_country,
+        normal=rule_values.normal_code,
+        words="from country",
+        first_version="",
+        is_chosen_by_visitor=False,
+        fits_everyone=lambda value: value == "ALL",
+    ),
+    RuleKind(
+        "COUNTRY_IS_NOT",
+        parse=rule_values.parse_country,
+        normal=rule_values.normal_code,
+        words="from outside",
+        first_version="1.20",
+        is_chosen_by_visitor=False,
+        # Nobody is outside all countries.
+        fits_everyone=lambda value: value != "ALL",
+    ),
+    RuleKind(
+        "REGION",
+        parse=rule_values.parse_region,
+        normal=rule_values.normal_code,
+        words="from region",
+        first_version="",
+        is_chosen_by_visitor=False,
+        fits_everyone=lambda _value: False,
+    ),
+    RuleKind(
+        "ASN",
+        parse=rule_values.parse_asn,
+        normal=rule_values.normal_asn,
+        words="from asn",
+        first_version="",
+        is_chosen_by_visitor=False,
+        fits_everyone=lambda value: value == "ALL",
+    ),
+)
+RULE_KINDS = {kind.name: kind for kind in _ROWS}
+# The kinds that pic has to look up in Pangolin's description of its API before it uses them.
+NEWER_KINDS = tuple(kind for kind in _ROWS if kind.first_version)

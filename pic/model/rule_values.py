@@ -1,0 +1,123 @@
+"""Parses and normalises the values of access rules, for the table in `rule_kinds`. No I/O.
+
+A parser reads a value from an annotation. It is as strict as Pangolin, and stricter where a value
+is probably a mistake. It raises a ValueError whose text completes "VALUE is …".
+
+A normaliser takes any value, also one from Pangolin's dashboard, and never raises.
+"""
+
+import re
+from contextlib import suppress
+from ipaddress import ip_address, ip_network
+
+_ISO_3166 = """
+    AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR
+    BS BT BV BW BY BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE DJ DK DM DO DZ
+    EC EE EG EH ER ES ET FI FJ FK FM FO FR GA GB GD GE GF GG GH GI GL GM GN GP GQ GR GS GT GU GW
+    GY HK HM HN HR HT HU ID IE IL IM IN IO IQ IR IS IT JE JM JO JP KE KG KH KI KM KN KP KR KW KY
+    KZ LA LB LC LI LK LR LS LT LU LV LY MA MC MD ME MF MG MH MK ML MM MN MO MP MQ MR MS MT MU MV
+    MW MX MY MZ NA NC NE NF NG NI NL NO NP NR NU NZ OM PA PE PF PG PH PK PL PM PN PR PS PT PW PY
+    QA RE RO RS RU RW SA SB SC SD SE SG SH SI SJ SK SL SM SN SO SR SS ST SV SX SY SZ TC TD TF TG
+    TH TJ TK TL TM TN TO TR TT TV TW TZ UA UG UM US UY UZ VA VC VE VG VI VN VU WF WS YE YT ZA ZM
+    ZW
+"""
+# Beyond the standard, Pangolin knows two withdrawn codes, Asia/Pacific, and all countries.
+COUNTRIES = frozenset({*_ISO_3166.split(), "AN", "CS", "AP", "ALL"})
+# The continents and their parts, as the United Nations number them.
+_M49 = """
+    002 005 009 011 013 014 015 017 018 019 021 029 030 034 035 039 053 054 057 061 142 143 145 150
+    151 154 155
+"""
+_GLOB = re.compile(r"(?!.*//)([-\w.~/*&=+!$'(),;:@#]|%[0-9A-Fa-f]{2})+", re.ASCII)
+_ASN = re.compile(r"ALL|(AS)?0*[1-9][0-9]*")
+
+
+def parse_cidr(value: str) -> str:
+    """Return an address range in normal form."""
+    if "/" not in value:
+        raise ValueError("not an address range. Use ip, or add a prefix length such as /32")
+    try:
+        return str(ip_network(value))
+    except ValueError:
+        pass
+    try:
+        right = ip_network(value, strict=False)
+    except ValueError:
+        raise ValueError("not an address range") from None
+    raise ValueError(f"an address inside a range. Write {right}")
+
+
+def normal_cidr(value: str) -> str:
+    """Return an address range without host bits. A value that cannot be read stays."""
+    with suppress(ValueError):
+        return str(ip_network(value, strict=False))
+    return value
+
+
+def parse_ip(value: str) -> str:
+    """Return an IP address in normal form."""
+    try:
+        return str(ip_address(value))
+    except ValueError:
+        raise ValueError("not an IP address") from None
+
+
+def normal_ip(value: str) -> str:
+    """Return an IP address in its shortest form. A value that cannot be read stays."""
+    with suppress(ValueError):
+        return str(ip_address(value))
+    return value
+
+
+def parse_path(value: str) -> str:
+    """Return the path of a rule, with a slash at its start."""
+    if not _GLOB.fullmatch(value):
+        raise ValueError(
+            "not a valid path. A path may have * as a wildcard, and contains neither ? nor //"
+        )
+    # Not even the register should change if someone adds the first slash.
+    return f"/{value.removeprefix('/')}"
+
+
+def normal_path(value: str) -> str:
+    """Return a path with a slash at its start only. Pangolin compares just the segments."""
+    return f"/{value.removeprefix('/').removesuffix('/')}"
+
+
+def is_every_path(value: str) -> bool:
+    """Say whether a path has only wildcards, as `/*` does."""
+    return set(filter(None, value.split("/"))) == {"*"}
+
+
+def normal_code(value: str) -> str:
+    """Return the code of a country or a region in upper case."""
+    return value.strip().upper()
+
+
+def parse_country(value: str) -> str:
+    """Return a country code, or ALL, in upper case."""
+    if value.upper() not in COUNTRIES:
+        raise ValueError("not a country code. Write an ISO 3166 code such as DE or GB, or ALL")
+    return value.upper()
+
+
+def parse_region(value: str) -> str:
+    """Return the number of a region."""
+    if value not in _M49.split():
+        raise ValueError("not a region. Write its UN M49 code, such as 150 for Europe")
+    return value
+
+
+def parse_asn(value: str) -> str:
+    """Return an autonomous system number such as AS64500."""
+    if not _ASN.fullmatch(value.upper()):
+        raise ValueError("not an autonomous system number. Write a number such as AS64500, or ALL")
+    return normal_asn(value)
+
+
+def normal_asn(value: str) -> str:
+    """Return an autonomous system number with `AS` and without leading zeros. AS0 means ALL."""
+    number = normal_code(value).removeprefix("AS").lstrip("0")
+    if not number or normal_code(value) == "ALL":
+        return "ALL"
+    return f"AS{number}"
