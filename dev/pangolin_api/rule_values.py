@@ -25,6 +25,7 @@ _REGIONS = (
     "150 151 154 155"
 )
 _SEGMENT = r"([-\w.~!$&'()*+,;#=@:]|%[0-9a-fA-F]{2})+"
+_TOKEN = re.compile(r"[-\w!#$%&'*+.^`|~]+", re.ASCII)  # of RFC 9110
 _GLOB = re.compile(rf"/|/?{_SEGMENT}(/{_SEGMENT})*/?", re.ASCII)
 
 
@@ -42,10 +43,16 @@ def check(match: str, value: str, version: Version) -> None:
         "REGION": ("region ID", value in _REGIONS.split()),
         "COUNTRY": ("country code", is_lenient or value in {"ALL", *_COUNTRIES.split()}),
         "ASN": ("ASN", is_lenient or re.fullmatch(r"AS\d+|ALL", value.strip().upper())),
+        "METHOD": ("HTTP method", _is_method_list(value)),
     }
     what, is_valid = verdicts.get(match.removesuffix("_IS_NOT"), (match, True))
     if not is_valid:
         raise Refusal(400, f"Invalid {what} provided")
+
+
+def _is_method_list(value: str) -> bool:
+    methods = [it.strip() for it in value.split(",") if it.strip()]
+    return bool(methods) and all(map(_TOKEN.fullmatch, methods))
 
 
 def _is_address(value: str) -> bool:

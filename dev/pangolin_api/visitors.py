@@ -1,7 +1,7 @@
 """Decides how far a visitor gets at a host: first the block, then the rules, then the login.
 
 `tests/dev/recordings/visitors-1.22.0.jsonl` has a real Pangolin's decisions. Client certificates,
-which are checked before all else, and a visitor's country and network follow its source alone.
+which are checked before all else, a visitor's origin and the rule METHOD follow its source alone.
 """
 
 import re
@@ -56,6 +56,7 @@ class Visitor:
     client: int = 0
     certificate: bool = False
     regions: tuple[str, ...] = ()
+    method: str = "GET"
 
 
 @dataclass(frozen=True)
@@ -146,6 +147,8 @@ def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
             fits = value.upper() == visitor.asn
         case "REGION":
             fits = value in visitor.regions
+        case "METHOD":
+            fits = visitor.method in (it.strip().upper() for it in value.split(","))
         case _:
             fits = False
     return fits

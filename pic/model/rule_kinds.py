@@ -104,6 +104,16 @@ _ROWS = (
         is_chosen_by_visitor=False,
         fits_everyone=lambda value: value == "ALL",
     ),
+    RuleKind(
+        "METHOD",
+        parse=rule_values.parse_methods,
+        normal=rule_values.normal_methods,
+        words="with the method",
+        first_version="1.27",
+        is_chosen_by_visitor=True,
+        # Every visitor opens a page with GET.
+        fits_everyone=lambda value: "GET" in value.split(","),
+    ),
 )
 RULE_KINDS = {kind.name: kind for kind in _ROWS}
 # The kinds that pic has to look up in Pangolin's description of its API before it uses them.

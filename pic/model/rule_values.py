@@ -28,6 +28,12 @@ _M49 = """
     002 005 009 011 013 014 015 017 018 019 021 029 030 034 035 039 053 054 057 061 142 143 145 150
     151 154 155
 """
+# The methods of HTTP, of WebDAV and its extensions, and of caches. Pangolin takes any word, so a
+# misspelt method would be accepted, and its `deny` would refuse nothing.
+_METHODS = """
+    GET HEAD POST PUT PATCH DELETE OPTIONS TRACE CONNECT QUERY
+    PROPFIND PROPPATCH MKCOL COPY MOVE LOCK UNLOCK REPORT SEARCH ACL MKCALENDAR PURGE
+"""
 _GLOB = re.compile(r"(?!.*//)([-\w.~/*&=+!$'(),;:@#]|%[0-9A-Fa-f]{2})+", re.ASCII)
 _ASN = re.compile(r"ALL|(AS)?0*[1-9][0-9]*")
 
@@ -121,3 +127,17 @@ def normal_asn(value: str) -> str:
     if not number or normal_code(value) == "ALL":
         return "ALL"
     return f"AS{number}"
+
+
+def parse_methods(value: str) -> str:
+    """Return a list of HTTP methods in normal form."""
+    methods = normal_methods(value)
+    if not set(methods.split(",")).issubset(_METHODS.split()):
+        raise ValueError("not a list of HTTP methods. Write one such as POST, or POST,PUT,DELETE")
+    return methods
+
+
+def normal_methods(value: str) -> str:
+    """Return a list of HTTP methods in upper case, sorted, and with nothing but commas between."""
+    methods = {it.strip().upper() for it in value.split(",")}
+    return ",".join(sorted(methods - {""}))

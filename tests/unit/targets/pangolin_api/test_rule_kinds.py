@@ -13,6 +13,7 @@ from pic.model.policy import AccessLevel, AccessPolicy, lets_everyone_in
 from pic.model.rule_kinds import NEWER_KINDS, RULE_KINDS
 from pic.model.widening import widenings
 from pic.planning.hosts.proxies import strangers
+from pic.planning.sources import access_values
 from pic.targets.pangolin_api.access import numbered
 from pic.targets.pangolin_api.provider import access_inputs
 from tests.support.api import ingress
@@ -31,6 +32,7 @@ EXAMPLES = {
     "country-is-not": ("NL", ("/", Visitor(country="DE")), ("/", Visitor())),
     "region": ("150", ("/", Visitor(regions=("150", "155"))), ("/", Visitor())),
     "asn": ("AS64501", ("/", Visitor(asn="AS64501")), ("/", Visitor())),
+    "method": ("put,post", ("/", Visitor(method="POST")), ("/", Visitor())),
 }
 
 
@@ -109,3 +111,21 @@ def test_an_unknown_denial_goes_only_with_approval_and_is_kept_as_it_is():
     ]
     assert (kept.match, kept.value) == ("USER_AGENT", "Bot%")
     assert not list(access_inputs.problems(access_inputs.RULES, inputs))
+
+
+@pytest.mark.parametrize(
+    ("methods", "level"),
+    [("GET", "public"), ("post, get", "public"), ("OPTIONS", "login-or-rule")],
+)
+def test_an_allowed_get_lets_everyone_past_the_login(methods, level):
+    assert AccessPolicy(rules=rules(f"allow method {methods}"), sso=True).level == level
+
+
+def test_every_spelling_of_a_list_of_methods_is_one_rule():
+    assert access_values.rules("- deny method put,POST") == rules("deny method  POST, put,,PUT")
+
+
+@pytest.mark.parametrize("text", ["- deny method PSOT", "- deny method ALL", "- deny method ,"])
+def test_a_method_that_would_match_nothing_is_refused(text):
+    with pytest.raises(access_values.UnusableError, match="not a list of HTTP methods"):
+        access_values.rules(text)
