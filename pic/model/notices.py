@@ -82,7 +82,8 @@ class Notice:
         host: The host that it is about; None where it is about the whole object.
         annotation: The annotation that cannot be used; empty where none is to blame.
         urgent: Whether it is a warning although its reason usually needs no action.
-        hosts: For a notice about a whole Ingress: the hosts of its rules, as written.
+        hosts: For a notice about a whole Ingress: the hosts of its rules, as written. To find the
+            notices of a host, use `named_hosts`.
         misplaced: The annotations of other objects that it reports.
         remedy: The step that the message advises, for code that must know it.
         is_still_open: Whether it says that its host is public, although protection is asked for.
@@ -99,6 +100,11 @@ class Notice:
     remedy: Remedy | None = None
     is_still_open: bool = False
     misplaced: tuple[Misplaced, ...] = field(default=(), compare=False)
+
+    @property
+    def named_hosts(self) -> tuple[str, ...]:
+        """The hosts that it is about: its one host, or else all those of its object."""
+        return (self.host,) if self.host else self.hosts
 
     @property
     def text(self) -> str:

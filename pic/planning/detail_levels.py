@@ -98,7 +98,8 @@ class _PlannedHosts:
         self._resources = {it.host: it for it in plan.resources}
         # The digest of a widening covers protection that Pangolin's list does not show.
         widened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
-        in_conflict = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
+        conflicts = (it for it in plan.notices if it.reason is Reason.HOST_CONFLICT)
+        in_conflict = {host for notice in conflicts for host in notice.named_hosts}
         self._always_read = in_conflict | widened
 
     def level_needed(self, live: LiveResource) -> DetailLevel:

@@ -260,7 +260,7 @@ def _doubts(context: RunContext) -> list[str]:
 def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
     if notice.reason in (Reason.ALLOW_LIST_BYPASSED, Reason.UNKNOWN_FILTER, Reason.TUNNEL_FILTERED):
         # A refused host has a row with its reason already.
-        is_planned = any(it.host == notice.host for it in plan.resources)
+        is_planned = any(it.host in notice.named_hosts for it in plan.resources)
         return is_planned and notice.level is Level.WARNING
     return notice.reason in (
         Reason.STACK_REBUILT,

@@ -112,7 +112,7 @@ class HostIndex:
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
         self.changes = {it.host: it for it in classify(changes)}
         self.notices = _grouped(
-            (host, it) for it in plan.notices for host in {it.host, *it.hosts} if host
+            (host, it) for it in plan.notices for host in set(it.named_hosts) if host
         )
         self.records = _grouped(_records(plan, changes))
 

@@ -188,7 +188,7 @@ def changed_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
 def unplaced(notices: Iterable[Notice], shown: Iterable[HostRow]) -> tuple[Notice, ...]:
     """Return the notices that no row shows."""
     hosts = {it.host for it in shown}
-    return tuple(it for it in notices if hosts.isdisjoint((it.host or "", *it.hosts)))
+    return tuple(it for it in notices if hosts.isdisjoint(it.named_hosts))
 
 
 def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:

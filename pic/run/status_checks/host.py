@@ -73,7 +73,8 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     changed_fields = {it.live.key: it.fields for it in context.changes.updated}
     kept_down, notices = context.kept_down, defaultdict(list)
     for notice in plan.notices:
-        notices[notice.host].append(notice)
+        for name in set(notice.named_hosts):
+            notices[name].append(notice)
     for live in Inventory(context.snapshot.live, memory).ours:
         entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)

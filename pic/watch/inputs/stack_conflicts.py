@@ -30,7 +30,8 @@ FOLLOW_UPS = frozenset({1, 2, 3, 4, 6, 8, 12, 16, 32, 64})
 
 def contested(context: RunContext) -> frozenset[str]:
     """Return the hosts that a plan would expose, or give a record, if another stack let it."""
-    asked = {it.host for it in context.plan.notices if it.host and it.reason in _CONFLICTS}
+    conflicts = (it for it in context.plan.notices if it.reason in _CONFLICTS)
+    asked = {host for notice in conflicts for host in notice.named_hosts}
     if not asked:
         return frozenset()
     memory = context.memory

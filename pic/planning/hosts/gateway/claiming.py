@@ -520,14 +520,9 @@ class RouteClaims:
         selected = Selected(source, options_of(source, self._settings), "", ", ".join(gateways))
         if not route.attached:
             self._notices.keep(source.key, selected)
-        self._notices.put(
-            Notice(
-                problem.reason,
-                source.about,
-                problem.message,
-                hosts=tuple(filter(None, detached_hostnames)),
-            )
-        )
+        # A route with a wildcard, or without hostnames, does not spell out the hosts that it keeps.
+        hosts = dict.fromkeys((*filter(None, detached_hostnames), *sorted(kept)))
+        self._notices.put(Notice(problem.reason, source.about, problem.message, hosts=tuple(hosts)))
         for name in detached_hostnames:
             if not any(covers(name, host) for host in kept):
                 self._reader.refused.append(RefusedClaim(source, name, problem))

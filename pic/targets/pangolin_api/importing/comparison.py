@@ -35,7 +35,7 @@ class Trial:
         self._held = {it.host: it.reason for it in plan.held}
         self._warnings: dict[str, list[str]] = defaultdict(list)
         for notice in (it for it in plan.notices if it.level is Level.WARNING):
-            for host in [notice.host] if notice.host else notice.hosts:
+            for host in notice.named_hosts:
                 self._warnings[host].append(notice.message)
 
     def proved(self, entry: Entry, proposal: ProposedMove, asked: Resource | None) -> Entry:

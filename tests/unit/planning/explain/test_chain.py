@@ -232,6 +232,29 @@ def test_a_gateway_that_no_longer_accepts_the_route(stack, lead):
         assert explained(stack)["cause"] is None, "no request passes the Gateway"
 
 
+@pytest.mark.parametrize("hostnames", [[HOST], ["*.example.com"], []])
+def test_a_gateway_that_no_longer_admits_the_namespace_fails_the_status(stack, hostnames):
+    def apply(*, admits):
+        gateway = objects.gateway({}, admits=admits)
+        gateway["spec"]["listeners"][0]["hostname"] = HOST
+        condition = {"type": "Accepted", "status": str(admits), "reason": "NotAllowedByListeners"}
+        parent = {"parentRef": objects.parent("red"), "conditions": [condition]}
+        route = objects.route("a", {}, 80, "red") | {"status": {"parents": [parent]}}
+        route["spec"]["hostnames"] = hostnames
+        stack.site.put("Gateway", "red", "public", gateway)
+        stack.site.put("HTTPRoute", "red", "a", route)
+
+    entry = {"gateway": "red/public", "target": "gateway", "service": "edge/traefik:80"}
+    stack.settings |= {"sources": ["httproute"], "gateways": [entry], "controllers": None}
+    apply(admits=True)
+    assert (stack.up(), stack.pic("status").code) == (0, 0)
+
+    apply(admits=False)
+
+    assert stack.pic("status").code == 6
+    assert explained(stack)["cause"] is not None
+
+
 def test_of_several_broken_links_the_first_that_stops_a_request_leads(stack):
     deploy(stack)
     for name in ("no login", "no Service", "offline"):
