@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.access import Access, AccessRule, Rewrite
+from pic.model.access import Access, Rewrite
 from pic.model.notices import Misplaced, Reason, Ref
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
@@ -211,7 +211,6 @@ class Ingress:
         has_tls: Whether it has `spec.tls`.
         controller: The class of the ingress controller that its hosts lead to; empty for none.
         has_own_address: Whether pic has written `addresses`, and no other controller has.
-        denials: The `deny` rules of a route's Gateway that go before all rules of its hosts.
     """
 
     namespace: str
@@ -236,7 +235,6 @@ class Ingress:
     has_tls: bool = False
     controller: str = ""
     has_own_address: bool = False
-    denials: tuple[AccessRule, ...] = ()
 
     @property
     def about(self) -> Ref:

@@ -235,7 +235,19 @@ def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
 def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules deny every request."""
     rules = reached(rules)
-    return is_exhaustive(rules) and all(it.action == DENY for it in rules)
+    if not is_exhaustive(rules):
+        return False
+    for at, rule in enumerate(rules):
+        # An exception lets nobody through if a `deny` before it fits all of its requests.
+        is_overruled = any(it.action == DENY and it.covers(rule) for it in rules[:at])
+        if rule.action != DENY and not is_overruled:
+            return False
+    return True
+
+
+def has_only_denials(rules: Iterable[AccessRule]) -> bool:
+    """Say whether a list has no `allow` and no `pass`. That is also so for an empty one."""
+    return all(rule.action == DENY for rule in rules)
 
 
 def lets_everyone_in(rules: tuple[AccessRule, ...]) -> bool:
@@ -270,7 +282,7 @@ def _by_rules(policy: AccessPolicy) -> AccessLevel:
 
 def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether rules refuse every visitor but those whom they name by address or origin."""
-    if not (is_exhaustive(rules) and rules[-1].action == DENY):
+    if not is_exhaustive(rules):
         return False
     opening = [rule for rule in rules if rule.action != DENY]
     return all(rule.names_visitors for rule in opening) and not _is_vast(opening)

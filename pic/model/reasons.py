@@ -564,9 +564,10 @@ class Reason(StrEnum):
     )
     PROXY_LOGIN_LOST = _warning(
         "ProxyLoginLost",
-        "A route has lost its login or its external check at the ingress controller or Gateway, and"
-        " Pangolin lets strangers in. pic status fails until this is settled.",
-        "Restore the login, add one in Pangolin, or approve the digest in the message.",
+        "A route has lost a login, or another filter that is not harmless, at the ingress"
+        " controller or Gateway. Pangolin lets strangers in, so pic status fails until this is"
+        " settled.",
+        "Restore the filter, add a login in Pangolin, or approve the digest in the message.",
     )
     PROTECTION_UNSUPPORTED = _warning(
         "ProtectionUnsupported",
@@ -697,6 +698,13 @@ class Reason(StrEnum):
             f" {wording.setting('gateways')}, so that the Gateway applies the rules."
         ),
         Fate.HELD,
+    )
+    RULE_CONFLICT = _warning(
+        "RuleConflict",
+        "The sources of a host, or a route and its Gateway, have lists of rules that together"
+        " refuse every visitor. pic does not expose a new host, and blocks a live one. pic status"
+        " fails until this is settled.",
+        "Give them the same list, or let all but one have only deny rules.",
     )
     SCHEME_GUESS = _normal(
         "SchemeGuess",

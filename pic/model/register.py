@@ -13,9 +13,10 @@ from dataclasses import field
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from functools import lru_cache
+from typing import NamedTuple
 
 from pic.core.frozen import frozen
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access import NO_ACCESS, Access, AccessRule
 from pic.model.names import GATEWAY
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.ports import HostOrPort
@@ -58,6 +59,19 @@ class LastMove:
     backends: tuple[str, ...] = ()
 
 
+class PassedFilter(NamedTuple):
+    """A filter that visitors have passed at a proxy (`guard.proxies.missed_filters`).
+
+    Attributes:
+        kind: A `FilterKind`, or `unread`.
+        marks: Those of the routes that have it.
+    """
+
+    name: str
+    kind: str
+    marks: tuple[str, ...]
+
+
 @frozen
 class ProxyEntry:
     """What pic last saw at the proxy that a host leads to.
@@ -70,6 +84,7 @@ class ProxyEntry:
             passed, and each kind that pic could not list.
         sources: A mark for each route that has asked for the host, as long as it is served there.
         protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
+        passed: Each filter that is not harmless, also one that is missed or whose route is absent.
     """
 
     address: str
@@ -78,11 +93,12 @@ class ProxyEntry:
     public: tuple[str, ...] = ()
     sources: tuple[str, ...] = ()
     protected: tuple[str, ...] = ()
+    passed: tuple[PassedFilter, ...] = ()
 
     @property
     def protects(self) -> bool:
         """Whether the proxy had a login, or another filter that may have kept visitors out."""
-        return bool(self.logins or self.filters)
+        return bool(self.logins or self.filters or self.passed)
 
 
 @frozen
@@ -154,6 +170,16 @@ class HostEntry(HostOrPort):
     def is_blocked_by_guard(self) -> bool:
         """Whether pic blocks the host during a hold. `block_access` does not have that block."""
         return self.withheld or bool(self.closed)
+
+    @property
+    def own_rules(self) -> tuple[AccessRule, ...] | None:
+        """The rules that pic has set; None if it manages none.
+
+        A hold declares the denials from the dashboard too, and notes those in `unmanaged`.
+        """
+        if self.access.rules is None:
+            return None
+        return tuple(it for it in self.access.rules if it not in self.unmanaged.rules)
 
     @property
     def declared(self) -> AccessPolicy:

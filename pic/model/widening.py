@@ -133,17 +133,13 @@ def _rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
 def restrict(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     """Return what to deploy while a change is held.
 
-    It has no widening against `before`, and every part of `wanted` that only closes.
+    It has no widening against `before`, and every part of `wanted` that only closes. The rules are
+    one part: if their change opens anything, the old list stays as a whole.
     """
     opening = {it.part for it in widenings(before, wanted)}
     if not opening:
         return wanted
     kept = wanted.taking(before, opening - LOGINS)
-    if Part.RULES in opening and not before.unread(Part.RULES):
-        rules = rule_lists.narrowed(
-            before.rules, wanted.rules, has_login=before.has_login, wants_login=wanted.has_login
-        )
-        kept = _choosing(kept, Part.RULES, rules, before)
     if not opening.isdisjoint(LOGINS):
         kept = kept.taking(_common_login(before, wanted), LOGINS)
     # A private host has members alone. One that needs anything else has to stay on the internet.

@@ -51,10 +51,13 @@ class RequestedAccess(NamedTuple):
 
     Attributes:
         obstacles: Why pic cannot set some of that protection, or cannot tell what is meant.
+        rule_conflict: Why the host is closed, if the lists of its sources would together refuse
+            everyone. `policy` then has the rules that pic has set before.
     """
 
     policy: AccessPolicy
     obstacles: tuple[Stop, ...] = ()
+    rule_conflict: Stop | None = None
 
 
 @frozen

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatch
 from typing import NamedTuple
 
-from tests.histories.doors import LOCKS, OPEN, Door
+from tests.histories.doors import LOCKS, OPEN, STRANGERS, Door, admitted
 from tests.histories.pangolin import ROLES, SITES, USERS
 from tests.histories.steps import (
     COMMON_HOST,
@@ -196,6 +196,11 @@ class Tenants:
     def filter_of(self, ingress):
         return self.filters[ingress].filter if ingress in self.filters else ""
 
+    def second_filter_of(self, ingress):
+        is_traefik = ingress.startswith("red/") and not self.has_nginx
+        has_one = ingress in self.filters and is_traefik and self.ways[ingress] == "controller"
+        return self.filters[ingress].beside if has_one else ""
+
     def plugin_of(self, namespace):
         return self.plugins.get(namespace, PLUGINS[0])
 
@@ -275,7 +280,11 @@ class Tenants:
         is_private = annotations.get("visibility") == "private"
         has_members = not parts.keys().isdisjoint(("roles", "users"))
         # An Ingress that has its own word on the login is not overruled by its Namespace.
-        is_said = annotations.get("sso", "true" if "sso" in around else "false") != "false"
+        # Nor is one whose rules admit no stranger.
+        is_open = admitted(OPEN.but(rules=parts.get("rules", ()))) & STRANGERS
+        is_said = (
+            annotations.get("sso", "true" if "sso" in around and is_open else "false") != "false"
+        )
         is_implied = has_members or is_private or "sso-provider" in annotations
         if is_said or is_implied or MISSPELT in annotations:
             parts["sso"] = True

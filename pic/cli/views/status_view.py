@@ -92,7 +92,8 @@ class Shown:
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
         has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
-        is_down = any(it["reason"] in NO_BACKEND or it.get("lost") for it in self.asked)
+        outages = (*NO_BACKEND, Reason.RULE_CONFLICT)
+        is_down = any(it["reason"] in outages or it.get("lost") for it in self.asked)
         has_broken_record = any(it.state == ReadyState.ERROR for it in self.records)
         if has_failed or is_down or self.kept_down or has_broken_record or self.none_exposed:
             return False

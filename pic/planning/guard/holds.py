@@ -42,6 +42,11 @@ class Hold:
     resource: Resource | None
     withheld: Withheld | None = None
 
+    @property
+    def remembered(self) -> Resource | None:
+        """The resource from which the host's entry in the register is made; None for no entry."""
+        return self.withheld.resource if self.withheld else self.resource
+
 
 @dataclass
 class PlanBuilder:
@@ -68,6 +73,23 @@ class PlanBuilder:
             self.resources[host] = outcome.resource
         if outcome.withheld:
             self.withheld[host] = outcome.withheld
+
+    def block(self, host: HostSubject | None, name: str, access: AccessPolicy) -> None:
+        """Block a declared host. The register gets its access, so the block ends with its cause.
+
+        Args:
+            host: Its subject, if it is live or registered.
+            name: The host name.
+            access: Whom Pangolin would let in without this block.
+        """
+        resource = self.resources[name]
+        http = replace(resource.spec.http, block_access=True)
+        blocked = replace(resource, spec=replace(resource.spec, http=http))
+        # A host whose move is held has its live form, and with it the block of the last run.
+        if host and host.planned:
+            is_asked_for = host.approved.blocked or host.planned.spec.policy.blocked
+            access = replace(access, blocked=access.blocked and is_asked_for)
+        self.put(name, Hold(blocked, Withheld(blocked, access)))
 
     def hold(self, held_changes: Sequence[GuardedChange]) -> None:
         """Undo the held changes, so that the run does not deploy them."""

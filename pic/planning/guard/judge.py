@@ -20,6 +20,7 @@ from pic.planning.guard import (
     added_protection,
     deletions,
     hold_marks,
+    kept_rules,
     refused_run,
     removals,
     widened_hosts,
@@ -48,7 +49,6 @@ if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
 _TOGETHER = ". Its digest counts only together with those of the host's other held changes"
-_WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
 
 def judge(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
@@ -172,6 +172,7 @@ class _Guard:
             refused_run.restrict(builder, request, hosts, self._desired)
         added_protection.add(builder, request, hosts, self._requested, self._desired)
         builder.block_unfinished_moves(hosts, notices)
+        kept_rules.block_unsafe(builder, hosts, self._desired, ids_of(decision.held), notices)
         if self._shared_host_guard:
             # This records the approved routes of each host behind a proxy, and blocks hosts if
             # needed.
@@ -358,7 +359,8 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
         return change
     if name in builder.withheld and change.verdict is not Verdict.SHARED:
         fate = "blocked" if name in builder.resources else "not published"
-        change = replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
+        note = f"{builder.withheld[name].why}, so the host is {fate} until you approve"
+        change = replace(change, reason=f"{change.reason}. {note}", is_withheld=True)
     if not change.is_given_up or name in builder.resources or name in builder.records:
         return change
     fate = "is removed" if live else "is not published"

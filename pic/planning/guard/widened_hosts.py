@@ -10,7 +10,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
-from pic.model.access import LOCKS
+from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
@@ -311,15 +311,14 @@ class _WidenedHost:
         """
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
+        if any(it.part is Part.RULES for it in found):
+            reason += _waiting_rules_note(self.host.approved.rules, self.wanted.rules)
         # `meanwhile` tells the user what the host does until the approval.
         meanwhile = ""
         if all(it.part in MEMBERS for it in found):
             # A login for administrators has no roles or users that it could keep.
             members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
             meanwhile = f"lets in no further {members}"
-        elif all(it.part is Part.RULES for it in found):
-            # The removal of an allow rule does not wait, so the host may not keep all its rules.
-            meanwhile = "gets only the rule changes that keep visitors out"
         return GuardedChange(
             Verdict.WEAKENED,
             self.host,
@@ -329,6 +328,24 @@ class _WidenedHost:
             parts=parts,
             meanwhile=meanwhile,
         )
+
+
+def _waiting_rules_note(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> str:
+    """Return a sentence on the edits that would keep visitors out, and wait with a held list.
+
+    It is empty if the wanted list neither has a further `deny` nor drops an `allow`.
+    """
+    edits = [f"adding {it}" for it in wanted if it.action == DENY and it not in kept]
+    for old in kept:
+        is_still_allowed = any(it.action == ALLOW and it.covers(old) for it in wanted)
+        if old.action == ALLOW and not is_still_allowed:
+            edits.append(f"removing {old}")
+    if not edits:
+        return ""
+    return (
+        ". pic writes a list of rules only as a whole, so this waits too:"
+        f" {annotations.listed(edits)}"
+    )
 
 
 def _difference(found: Sequence[Widening]) -> Difference:

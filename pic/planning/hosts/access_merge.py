@@ -8,12 +8,13 @@ that pic passes through, the oldest source decides. A lock is a password, a PIN 
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import takewhile
 from typing import Any, TypeVar
 
 from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
-from pic.model.policy import AccessPolicy, declared
+from pic.model.policy import AccessPolicy, declared, has_only_denials, refuses_everyone
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
@@ -137,37 +138,35 @@ def _has_login_without(options: IngressOptions, part: str) -> bool:
 
 
 def _rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None:
-    """Return the rules of a host: the denials of its Gateways, and then those of its sources."""
-    denials = [rule for it in claims for rule in it.ingress.denials]
-    claims = _without_denials(claims)
-    lists = [rules for it in claims if (rules := it.options.access.rules) is not None]
-    if not lists and not denials:
-        return None
-    return tuple(dict.fromkeys((*denials, *_behind_login(_merged_rules(lists), claims))))
+    """Return the rules of a host; None if no source has any."""
+    lists = _rule_lists(claims)
+    return _behind_login(_merged_rules(lists), claims) if lists else None
 
 
-def _without_denials(claims: Sequence[Claim]) -> list[Claim]:
-    """Return claims with only their own rules. A Gateway's denials give a route no say in those."""
-    stripped = []
-    for claim in claims:
-        options, denials = claim.options, claim.ingress.denials
-        if denials:
-            own = tuple(it for it in options.access.rules or () if it not in denials)
-            options = replace(options, access=replace(options.access, rules=own or None))
-        stripped.append(replace(claim, options=options))
-    return stripped
+def _rule_lists(claims: Sequence[Claim]) -> list[tuple[AccessRule, ...]]:
+    """Return the list of rules of each claim that has one."""
+    return [rules for it in claims if (rules := it.options.access.rules) is not None]
 
 
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
     """Return the rules, changed so that they do not skip a login that another source asks for.
 
-    If a source has a login and no rules, each `allow`, which skips the login, becomes `pass`, which
-    asks for it. Otherwise the rules are unchanged.
+    If a source has a login, and no rules or only denials, each `allow`, which skips the login,
+    becomes `pass`, which asks for it. Otherwise the rules are unchanged.
     """
-    if not any(_has_login_without(claim.options, "rules") for claim in claims):
+    with_login = (it.options for it in claims if it.options.sso or has_other_login(it.options))
+    if not any(has_only_denials(it.access.rules or ()) for it in with_login):
         return rules
     # An `allow` may be an exception from a `deny` below it, so it cannot just go.
     return tuple(dict.fromkeys(rule.behind_login for rule in rules))
+
+
+def has_rule_conflict(claims: Sequence[Claim]) -> bool:
+    """Say whether the merged rules refuse everyone, although no source or Gateway asks for that."""
+    for options in (it.options for it in claims):
+        if refuses_everyone(options.access.rules or ()) and not options.has_rule_conflict:
+            return False
+    return refuses_everyone(_rules(claims) or ())
 
 
 def _first(values: Iterable[T | None]) -> T | None:
@@ -184,14 +183,28 @@ def _intersection(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
 def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...]:
     """Return one list of access rules from the lists of several sources.
 
-    Equal lists stay as they are. Otherwise every `deny` rule comes first, followed by the other
-    rules that all lists have.
+    The denials with which any list begins go first, and so does a list of only denials. If the
+    lists agree on the rest, it follows as it is. For example, `deny path /admin` and `pass country
+    DE, deny path /*` give those three rules. Otherwise every `deny` rule comes first, followed by
+    the other rules that all the remaining lists have.
     """
-    if len(set(lists)) <= 1:
-        return lists[0] if lists else ()
+    first, rests = _split_at_denials(lists)
+    if len(set(rests)) <= 1:
+        return (*first, *rests[0]) if rests else first
     denied = dict.fromkeys(rule for listed in lists for rule in listed if rule.action == DENY)
-    others = [it for it in lists[0] if it not in denied and all(it in listed for listed in lists)]
+    others = [it for it in rests[0] if it not in denied and all(it in rest for rest in rests)]
     return (*denied, *others)
+
+
+def _split_at_denials(
+    lists: Sequence[tuple[AccessRule, ...]],
+) -> tuple[tuple[AccessRule, ...], list[tuple[AccessRule, ...]]]:
+    """Return the denials with which the lists begin, and the rest of each list that has more."""
+    first = dict.fromkeys(
+        rule for listed in lists for rule in takewhile(lambda it: it.action == DENY, listed)
+    )
+    rests = (tuple(rule for rule in listed if rule not in first) for listed in lists)
+    return tuple(first), [rest for rest in rests if rest]
 
 
 def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
@@ -212,9 +225,8 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     ):
         if len(values) > 1:
             yield name, outcome
-    own_claims = _without_denials(claims)
     for part, outcome in _OUTCOMES.items():
-        if _disagree(own_claims, part):
+        if _disagree(claims, part):
             yield PASSING[part], outcome
     for option in OPTIONS:
         if len(set(_option_values(claims, option))) > 1:
@@ -234,12 +246,12 @@ def _tunnel(claim: Claim) -> object:
 
 def _disagree(claims: Sequence[Claim], part: str) -> bool:
     """Say whether claims ask for different values of `part`, a field of `Access`."""
-    values = set(_requested(claims, part))
-    if part == "rules":
-        # A source without rules disagrees only if another source's `allow` would skip its login.
-        rule_lists = values - {()}
-        return len(rule_lists) > 1 or any(_behind_login(it, claims) != it for it in rule_lists)
-    return len(values) > 1
+    if part != "rules":
+        return len(set(_requested(claims, part))) > 1
+    # Denials that go first are no disagreement. A source without further rules disagrees only if
+    # another source's `allow` would skip its login.
+    _, rests = _split_at_denials(_rule_lists(claims))
+    return len(set(rests)) > 1 or any(_behind_login(it, claims) != it for it in rests)
 
 
 def without_unshared(access: Access) -> Access:

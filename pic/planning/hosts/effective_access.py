@@ -99,7 +99,9 @@ def approved(
         )
     # After an unconfirmed write, a live `deny` rule may be left over, and not added on purpose.
     if Part.RULES in set_by_pic.managed and is_confirmed:
-        widest = replace(widest, rules=_with_denials(set_by_pic.rules, in_force.rules))
+        # A denial from the dashboard counts only as long as the dashboard has it.
+        own_rules = [it for it in entry.own_rules or () if it.is_possible]
+        widest = replace(widest, rules=_with_denials(own_rules, in_force.rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _approved_for_takeover(in_force, widest) if objects[0].offered else widest
 

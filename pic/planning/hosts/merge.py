@@ -122,6 +122,8 @@ class Merger:
         access = NO_ACCESS if is_plain else self._access(claimed)
         resource, obstacles = self._resource_or_held(claimed, access)
         merged = MergedHost(claimed, resource, obstacles, self._requested(claimed, access, flaws))
+        if not is_plain and self.schema.access:
+            merged = self._check_rules(merged)
         # `exposure` checks a host that leads to a proxy. It is None in a stack without proxies.
         if self.exposure:
             merged = self.exposure.checked(merged)
@@ -129,6 +131,30 @@ class Merger:
         if not is_plain or (merged.resource and merged.resource.held):
             logins.report(claimed, flaws, merged.resource, self.inventory, self.notices)
         return merged if is_plain else self._check_foreign_protection(merged)
+
+    def _check_rules(self, merged: MergedHost) -> MergedHost:
+        """Warn if the merged rules refuse everyone by accident, and return the host.
+
+        A new host then gets no resource. A live one keeps its list, and the guard blocks it.
+        """
+        claimed, requested = merged.claimed, merged.requested
+        if not access_merge.has_rule_conflict(claimed.claims):
+            return merged
+        # A resource that pic would take over (`offered`) stays as others have made it.
+        is_own = claimed.live is not None and not claimed.live.offered
+        has_route = any(it.ingress.route for it in claimed.claims)
+        message = (
+            f"{claimed.host} {'is blocked' if is_own else claimed.without_resource}, because the"
+            f" rules of its {'routes and their Gateway' if has_route else 'Ingresses'} would"
+            " together refuse every visitor. Give them the same list, or let all but one have only"
+            " deny rules"
+        )
+        problem = Problem(Reason.RULE_CONFLICT, message, claimed.host)
+        for claim in claimed.claims:
+            self.notices.add(claim.ingress, problem)
+        if is_own and requested:
+            return replace(merged, requested=requested._replace(rule_conflict=problem.stop))
+        return merged.stopped_by(problem, None)
 
     def _requested(
         self, claimed: ClaimedHost, access: Access, flaws: Sequence[logins.Flaw]
@@ -613,9 +639,12 @@ class Merger:
         """Return the access that the claims ask for together.
 
         A password, PIN or basic auth that they do not share is left out, and users are spelt as the
-        target spells them.
+        target spells them. A live host keeps its rules if nobody has asked for the merged ones.
         """
         access = access_merge.merged(claimed.claims)
+        if claimed.live and access.rules and access_merge.has_rule_conflict(claimed.claims):
+            entry = self.inventory.remembered(claimed.host, claimed.live.namespace)
+            access = replace(access, rules=entry.own_rules if entry else None)
         return self.rules.canonical(access_merge.without_unshared(access))
 
     def _targets(self, oldest: Claim, routing: Routes) -> tuple[Backend, ...]:

@@ -38,7 +38,6 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     entry, found = _entry(live, memory), live.policy
     # A hold may have copied a login or rules from the dashboard into the entry.
     copied = entry.unmanaged
-    own_rules = [it for it in entry.access.rules or () if it not in copied.rules]
     has_own_login = entry.sso and not copied.sso
     # A private host always has a login, and a withheld one may have got it for the hold.
     is_stand_in = entry.withheld and not copied.sso
@@ -46,7 +45,7 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     to_clear = memory.access_to_clear(live.host)
 
     parts: dict[str, Any] = {lock: "" for lock in found.locks if lock not in entry.access.locks}
-    parts[Part.RULES] = _without(found.rules, own_rules)
+    parts[Part.RULES] = _without(found.rules, entry.own_rules or ())
     for part in (*MEMBERS, Part.EMAILS):
         parts[part] = _without(getattr(found, part) or (), getattr(entry.access, part) or ())
     by_hand = {

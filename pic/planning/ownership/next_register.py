@@ -65,10 +65,12 @@ class Withheld:
     Attributes:
         resource: Says which namespace and source the host belongs to.
         approved: The protection that pic cannot write, and that the register has to remember.
+        why: The cause in words, with which a held change explains the block.
     """
 
     resource: Resource
     approved: AccessPolicy
+    why: str = "pic cannot keep the old protection"
 
 
 @frozen

@@ -106,6 +106,8 @@ class IngressOptions:
         no_sso: The annotation `sso` is false.
         lock_unreadable: An annotation for a lock or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
+        has_rule_conflict: The rules refuse everyone only because those of a route and of its
+            Gateway were merged.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -125,6 +127,7 @@ class IngressOptions:
     no_sso: bool = field(default=False, compare=False)
     lock_unreadable: bool = field(default=False, compare=False)
     protection_unreadable: bool = field(default=False, compare=False)
+    has_rule_conflict: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
 

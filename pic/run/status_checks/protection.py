@@ -63,11 +63,14 @@ def _is_closed(policy: AccessPolicy) -> bool:
 def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield why pic closes a host whose sources ask for no block.
 
-    It is an error if a hold keeps the host down, or if the address list at its proxy would be
-    bypassed. A block that only stays because pic cannot plan the host is a remark.
+    It is an error if a hold keeps the host down, if the rules of its sources conflict, or if the
+    address list at its proxy would be bypassed. A block that only stays because pic cannot plan the
+    host is a remark.
     """
     is_blocked = host.live.policy.blocked and not host.requested.policy.blocked
-    if is_blocked and (bypassed := host.notices_with(Reason.ALLOW_LIST_BYPASSED)):
+    if conflict := host.requested.rule_conflict:
+        yield HostProblem(Link.PROTECTION, ReadyState.ERROR, conflict.message, repeats=conflict)
+    elif is_blocked and (bypassed := host.notices_with(Reason.ALLOW_LIST_BYPASSED)):
         yield HostProblem(
             Link.PROXY, ReadyState.ERROR, bypassed[0].message, repeats=bypassed[0].stop
         )

@@ -89,6 +89,7 @@ def test_a_restricted_change_opens_nothing_and_is_the_same_in_the_next_run(unive
 
         assert who(universe, kept) <= who(universe, before), (before, wanted)
         assert widenings(before, kept) == [], (before, wanted)
+        assert kept.rules in (before.rules, wanted.rules), (before, wanted)
         assert tokens(restrict(kept, wanted), wanted) == tokens(kept, wanted), (before, wanted)
 
 
@@ -158,39 +159,31 @@ def test_rules_that_close_a_public_host_may_have_exceptions():
 
 
 @pytest.mark.parametrize(
-    ("before", "wanted", "kept"),
+    ("before", "wanted"),
     [
-        (["deny ip 10.0.0.1"], ["deny ip 10.0.0.2"], ["deny ip 10.0.0.1", "deny ip 10.0.0.2"]),
-        (["allow ip 10.0.0.1"], ["allow ip 10.0.0.2"], []),
-        (["allow cidr 10.1.0.0/16"], ["allow cidr 10.0.0.0/8"], ["allow cidr 10.1.0.0/16"]),
-        ([], ["allow ip 10.0.0.1", "deny path /*"], ["pass ip 10.0.0.1", "deny path /*"]),
-        (
-            ["allow path /a"],
-            ["deny ip 10.0.0.1", "allow path /a", "allow path /b"],
-            ["deny ip 10.0.0.1", "allow path /a"],
-        ),
-        (
-            ["allow cidr 10.0.0.0/8", "deny path /*"],
-            ["allow cidr 10.1.0.0/16", "allow ip 192.0.2.1", "deny path /*"],
-            ["allow cidr 10.1.0.0/16", "deny path /*"],
-        ),
+        (["deny ip 10.0.0.1"], ["deny ip 10.0.0.2"]),
+        (["allow ip 10.0.0.1"], ["allow ip 10.0.0.2"]),
+        (["allow cidr 10.1.0.0/16"], ["allow cidr 10.0.0.0/8"]),
+        ([], ["allow ip 10.0.0.1", "deny path /*"]),
+        (["allow path /a"], ["deny ip 10.0.0.1", "allow path /a", "allow path /b"]),
     ],
 )
-def test_rules_that_close_arrive_while_others_wait(before, wanted, kept):
+def test_a_list_that_opens_anything_waits_as_a_whole(before, wanted):
     old, new = (replace(LOGIN, rules=rules(*it)) for it in (before, wanted))
 
-    assert restrict(old, new).rules == rules(*kept)
+    assert restrict(old, new) == old
 
 
-@pytest.mark.parametrize("had_login", [False, True])
-@pytest.mark.parametrize("wanted", [OPEN, LOGIN])
-def test_rules_that_wait_to_go_let_in_those_who_pass_before_and_after(had_login, wanted):
-    for old in LISTS:
-        before = AccessPolicy(rules=old, sso=had_login)
-        if any(it.action == "deny" for it in old[1:]):
-            both = who("rules", before) & who("rules", wanted)
+def test_a_list_that_only_closes_arrives_while_a_role_waits():
+    wanted = replace(LOGIN, roles=("Devs",), rules=rules("deny path /admin/*"))
 
-            assert who("rules", restrict(before, wanted)) == both, before
+    assert restrict(LOGIN, wanted) == replace(wanted, roles=())
+
+
+def test_a_first_login_and_a_block_arrive_while_a_list_waits():
+    before = AccessPolicy(rules=rules("deny path /admin/*"))
+
+    assert restrict(before, replace(LOGIN, blocked=True)) == replace(before, sso=True, blocked=True)
 
 
 def test_a_rotation_is_no_widening_but_replacing_the_password_of_others_is():

@@ -15,7 +15,7 @@ from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.proxies import bypasses, lost_logins, opt_ins
 from pic.planning.guard.proxies.lost_logins import ProxyLogins
 from pic.planning.guard.proxies.offers import ProxyOffers
@@ -33,7 +33,6 @@ from pic.planning.hosts.proxies.virtual_hosts import (
 from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.next_register import Withheld
 from pic.settings.parse import ForeignProtection
 
 
@@ -386,16 +385,8 @@ class SharedHostGuard:
 
     def _withhold(self, builder: PlanBuilder, resource: Resource) -> None:
         """Block a host, but give the register its access, so the block ends when its cause does."""
-        blocked = exposure.blocked(builder.resources[resource.host])
-        policy, host = self._policy(resource), self._hosts.known.get(resource.host)
-        # A host whose move is held has its live form, and with it the block of the last run.
-        if (
-            host
-            and host.planned
-            and not (host.approved.blocked or host.planned.spec.policy.blocked)
-        ):
-            policy = replace(policy, blocked=False)
-        builder.put(resource.host, Hold(blocked, Withheld(blocked, policy)))
+        host = resource.host
+        builder.block(self._hosts.known.get(host), host, self._policy(resource))
 
     def _about(self, resource: Resource) -> Ref:
         """Return the object to which a notice about a host is attached."""

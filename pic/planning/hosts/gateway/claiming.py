@@ -13,11 +13,12 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access import DENY, NO_ACCESS, Access, AccessRule
+from pic.model.access import ALLOW, NO_ACCESS, Access, AccessRule
 from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Misplaced, Notice, Problem, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import Snapshot
+from pic.model.policy import AccessPolicy, declared, has_only_denials, refuses_everyone
 from pic.model.proxies import FilterKind
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts import access_merge
@@ -63,8 +64,8 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
     """Return what the annotations of a route ask for, combined with those of its Gateway.
 
     A route can override a default, but it cannot let anyone in whom its Gateway keeps out. If the
-    Gateway's rules only deny, they go first, and the route keeps its own behind them. If the
-    Gateway also has a login, the merge turns each `allow` of the route into `pass`.
+    rules of one side only deny, they go first, and the other side's follow. If the first side also
+    has a login of its own, the merge turns each `allow` of the other into `pass`.
 
     Args:
         route: The route, with the Gateway's defaults among its annotations.
@@ -75,10 +76,8 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
     # There is nothing to inherit.
     if inherited is annotations.NO_OPTIONS:
         return own
-    if denials := _denials(inherited):
-        route = replace(route, denials=denials)
-        rules = tuple(dict.fromkeys((*denials, *(own.access.rules or ()))))
-        own = replace(own, access=replace(own.access, rules=rules))
+    asks_to_refuse = any(refuses_everyone(it.access.rules or ()) for it in (own, inherited))
+    own = replace(own, access=replace(own.access, rules=_with_inherited_rules(own, inherited)))
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
         own,
@@ -90,18 +89,42 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         lock_unreadable=own.lock_unreadable or inherited.lock_unreadable,
         protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,
     )
+    problems = (*own.problems, *inherited.problems)
+    if refuses_everyone(stricter.access.rules or ()) and not asks_to_refuse:
+        # Each host of the route reports this.
+        return replace(stricter, has_rule_conflict=True, problems=problems)
     message = (
-        "the route's annotations would let in more visitors than those of its Gateway, so the"
-        " Gateway's annotations apply"
+        "the route's annotations would let in more visitors than those of its Gateway, so a visitor"
+        " gets in only if both allow it"
     )
     conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if stricter != own else []
-    return replace(stricter, problems=(*own.problems, *inherited.problems, *conflict))
+    return replace(stricter, problems=(*problems, *conflict))
 
 
-def _denials(gateway: IngressOptions) -> tuple[AccessRule, ...]:
-    """Return the rules of a Gateway if they only deny; otherwise none."""
-    rules = gateway.access.rules or ()
-    return rules if all(it.action == DENY for it in rules) else ()
+def _with_inherited_rules(
+    route: IngressOptions, gateway: IngressOptions
+) -> tuple[AccessRule, ...] | None:
+    """Return the rules of a route, joined with its Gateway's if one of the lists only denies.
+
+    A route that only adds denials inherits its Gateway's list behind them. But no `allow` of that
+    list may skip a login that the route has asked for by itself.
+    """
+    own, inherited = route.access.rules, gateway.access.rules
+    if not inherited:
+        return own
+    if has_only_denials(inherited):
+        return tuple(dict.fromkeys((*inherited, *(own or ()))))
+    route_login, gateway_login = _login(route), _login(gateway)
+    has_own_login = route_login.has_login and route_login != gateway_login
+    skips_login = has_own_login and any(it.action == ALLOW for it in inherited)
+    if own and has_only_denials(own) and not skips_login:
+        return tuple(dict.fromkeys((*own, *inherited)))
+    return own
+
+
+def _login(options: IngressOptions) -> AccessPolicy:
+    """Return the login that some annotations ask for, as a policy without rules or a block."""
+    return declared(replace(options.access, rules=None), sso=options.sso, blocked=False)
 
 
 def with_gateway_protections(
@@ -360,9 +383,7 @@ class RouteClaims:
     ) -> tuple[Ingress, IngressOptions, Mapping[str, str | None]]:
         """Return a route with its Gateway's defaults, what both ask for, and those defaults."""
         inherited, asked = self._defaults.get(gateway, ({}, annotations.NO_OPTIONS))
-        route = replace(
-            route, annotations={**inherited, **route.annotations}, denials=_denials(asked)
-        )
+        route = replace(route, annotations={**inherited, **route.annotations})
         return route, route_options(route, asked, self._settings), inherited
 
     def _annotations(self, source: Ingress, listener: AttachedListener) -> Mapping[str, str | None]:

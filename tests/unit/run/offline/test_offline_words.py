@@ -41,14 +41,14 @@ def test_a_host_whose_allow_list_is_dropped_stays_as_it_is(repo):
     assert repo.changes() == {"held": ["web"]}
 
 
-def test_a_host_that_loses_an_allow_rule_at_once_is_not_said_to_keep_its_rules(repo):
+def test_a_host_whose_allow_rule_is_replaced_keeps_it_until_approval(repo):
     other = ALLOW_LIST.replace("203.0.113", "198.51.100")
     change(repo, ingress("web", rules=ALLOW_LIST), ingress("web", rules=other))
 
     out = repo.diff("--output=markdown").out
 
-    assert "gets only the rule changes that keep visitors out" in out
-    assert '`["allow cidr 203.0.113.0/24",' in out
+    assert "Until approval, the host keeps its rules" in out
+    assert "waits too: removing allow cidr 203.0.113.0/24" in out.replace("`", "")
 
 
 def test_a_new_host_shows_its_rules(repo):

@@ -1,4 +1,4 @@
-"""Tests a Gateway whose rules only deny, such as one list of countries for all hosts."""
+"""Tests a Gateway or a route whose rules only deny, such as one list of countries for all hosts."""
 
 from contextlib import suppress
 
@@ -14,6 +14,7 @@ from tests.support.routes import THROUGH, World, annotated
 
 RU, CN, APP = "deny country RU", "deny country CN", "allow path /api/*"
 OFFICE = ["allow cidr 10.0.0.0/8", "deny cidr 0.0.0.0/0", "deny cidr ::/0"]
+ADMIN, ONLY = "deny path /admin/*", ["pass country DE", "pass country NL", *OFFICE[1:]]
 POLICY = {"apps": [HOST], "guests": [HOST]}
 
 
@@ -71,7 +72,7 @@ def test_a_further_denial_is_no_conflict_with_a_login_of_the_gateway(world):
         ({}, [RU, *OFFICE], False),
         ({"rules": ", ".join(OFFICE)}, [RU, *OFFICE], False),
         ({"sso": "true"}, [RU, "pass cidr 10.0.0.0/8", *OFFICE[1:]], True),
-        ({"rules": f"{APP}, {CN}"}, [RU, CN, *OFFICE[1:]], True),
+        ({"rules": CN}, [RU, CN, *OFFICE], False),
     ],
 )
 def test_the_routes_of_one_host_merge_their_own_rules_behind_the_denials(
@@ -81,6 +82,64 @@ def test_the_routes_of_one_host_merge_their_own_rules_behind_the_denials(
     second = annotated(route(), rules=", ".join(OFFICE))
 
     assert planned(world, {"rules": RU}, first, second) == (rules, is_conflict)
+
+
+@pytest.mark.parametrize(
+    ("defaults", "own", "rules", "is_conflict"),
+    [
+        ({"rules": ", ".join(ONLY)}, {}, ONLY, False),
+        ({"rules": ", ".join(ONLY)}, {"sso": "true"}, ONLY, False),
+        ({"rules": ", ".join(OFFICE), "sso": "true"}, {}, OFFICE, False),
+        (
+            {"rules": ", ".join(OFFICE)},
+            {"sso": "true"},
+            ["pass cidr 10.0.0.0/8", *OFFICE[1:]],
+            True,
+        ),
+    ],
+)
+def test_the_denials_of_a_route_go_before_the_list_of_its_gateway(
+    world, defaults, own, rules, is_conflict
+):
+    denying = annotated(route(), rules=ADMIN, **own)
+
+    assert planned(world, defaults, denying) == ([ADMIN, *rules], is_conflict)
+
+
+def test_two_routes_add_their_denials_to_the_list_of_their_gateway(world):
+    routes = (
+        annotated(route(rule("/other"), key="apps/other"), rules="deny cidr ::/0"),
+        annotated(route(), rules=ADMIN),
+        route(rule("/third"), key="apps/third"),
+    )
+
+    assert planned(world, {"rules": ", ".join(ONLY)}, *routes) == (
+        ["deny cidr ::/0", ADMIN, *ONLY[:-1]],
+        False,
+    )
+
+
+@pytest.mark.parametrize(
+    ("defaults", "first", "second"),
+    [
+        (ONLY, [APP], None),
+        (ONLY, ["deny country DE", "deny country NL"], None),
+        ([RU], OFFICE, [APP, CN]),
+    ],
+)
+def test_a_new_host_waits_if_the_lists_would_refuse_everyone(world, defaults, first, second):
+    routes = [annotated(route(), rules=", ".join(first))]
+    if second:
+        routes.append(annotated(route(rule("/other"), key="apps/other"), rules=", ".join(second)))
+
+    assert world.see(annotated(gateway(), rules=", ".join(defaults)), *routes) == {}
+    assert "RuleConflict" in {reason for _, reason in world.reasons}
+
+
+def test_a_route_may_ask_to_refuse_everyone(world):
+    closed = annotated(route(), rules=", ".join(OFFICE[1:]))
+
+    assert planned(world, {"rules": ", ".join(ONLY)}, closed) == ([*OFFICE[1:], *ONLY[:2]], False)
 
 
 def test_another_namespace_cannot_skip_the_login_of_a_shared_host():

@@ -1,0 +1,212 @@
+"""pic writes the list of rules that was asked for, or leaves the one that was approved."""
+
+from random import Random
+
+import pytest
+
+from tests.histories import objects
+from tests.histories.asks import rule
+from tests.histories.doors import OPEN, admitted
+from tests.support.gateway_stack import HOST, printed_digests, stack_with_gateway
+from tests.support.wording import says
+
+DENY_ALL = ("deny cidr 0.0.0.0/0", "deny cidr ::/0")
+OFFICE, ONLY = ("allow cidr 10.0.0.0/8", *DENY_ALL), ("pass country DE", *DENY_ALL)
+COUNTRIES, ADMIN = ("deny country AQ", "deny country BV"), ("deny path /admin/*",)
+EVERYONE = ("deny country AQ", "allow path /*")
+
+
+@pytest.fixture
+def stack():
+    with stack_with_gateway() as stack:
+        yield stack
+
+
+def text(lines):
+    return lines and ", ".join(lines)
+
+
+def in_pangolin(lines):
+    return tuple(map(rule, lines))
+
+
+@pytest.mark.parametrize("author", ["dashboard", "route"])
+def test_a_held_list_leaves_the_office_in_and_can_be_undone(stack, author):
+    stack.route(rules=text(OFFICE) if author == "route" else None)
+    stack.up()
+    if author == "dashboard":
+        stack.edit("rules", OFFICE)
+        stack.up(full=True)
+        stack.gateway(rules=text(COUNTRIES))
+    else:
+        stack.route(rules=text(COUNTRIES))
+
+    assert (stack.up().code, stack.up().code) == (8, 8)
+    assert stack.live.door.rules == in_pangolin(OFFICE)
+    assert says(stack.held()[0]["reason"], "deny country AQ", "waits too")
+
+    stack.gateway()
+    stack.route(rules=text(OFFICE) if author == "route" else None)
+    assert stack.up().code == 0
+    assert (stack.gets_in(ip="10.1.2.3"), stack.gets_in()) == (True, False)
+
+
+def test_the_closings_arrive_while_a_list_is_held(stack):
+    login = {"sso": "true", "password_secret_ref": "door"}
+    stack.route(rules=text(ADMIN), sso_users="ann@example.com, bob@example.com", **login)
+    stack.up()
+    stack.site.put("Secret", "red", "door", objects.secret("red", "second"))
+    stack.route(rules=text(COUNTRIES), block_access="true", sso_users="ann@example.com", **login)
+
+    assert stack.up().code == 8
+    door = stack.live.door
+    assert (door.blocked, len(door.users), door.password) == (True, 1, "red-second")
+    assert door.rules == in_pangolin(ADMIN)
+
+
+@pytest.mark.parametrize("way_out", ["approve", "undo"])
+def test_a_kept_list_that_skips_the_requested_login_blocks_the_host(stack, way_out):
+    stack.route(rules=text(EVERYONE))
+    stack.up()
+    stack.route(sso="true")
+
+    held = stack.up()
+    assert (held.code, stack.up().code, stack.gets_in()) == (8, 8, False)
+    assert says(stack.held()[0]["reason"], "skip the login", "blocked")
+    assert (stack.live.door.rules, stack.pic("status").code) == (in_pangolin(EVERYONE), 6)
+
+    if way_out == "approve":
+        assert stack.up(acknowledge=printed_digests(held)[-1]).code == 0
+        assert stack.live.door == OPEN.but(sso=True)
+    else:
+        stack.route(rules=text(EVERYONE), sso="true")
+        assert (stack.up().code, stack.gets_in()) == (0, True)
+
+
+def test_such_a_list_also_blocks_a_host_that_is_kept_for_an_error(stack):
+    stack.route(rules=text(EVERYONE))
+    stack.up()
+    stack.route(sso="true", rules=text(ADMIN), tunnel_name="nowhere")
+
+    assert (stack.up().code, stack.gets_in()) == (8, False)
+
+
+def test_a_host_does_not_return_with_such_a_list(stack):
+    stack.route(rules=text(EVERYONE))
+    stack.up()
+    stack.site.delete("HTTPRoute", "red", "a")
+    stack.up()
+    stack.route(sso="true")
+
+    held = stack.up()
+    assert (held.code, stack.up().code, stack.live) == (8, 8, None)
+    assert stack.up(acknowledge=printed_digests(held)[-1]).code == 0
+    assert stack.live.door == OPEN.but(sso=True)
+
+
+def test_a_route_denies_a_path_before_the_countries_of_its_gateway(stack):
+    stack.route(rules=text(ADMIN))
+    stack.up()
+    stack.gateway(rules=text(ONLY))
+
+    assert (stack.up().code, stack.pic("status").code) == (0, 0)
+    assert [stack.gets_in(it, country="DE") for it in ("/", "/admin")] == [True, False]
+    assert not stack.gets_in(country="NL")
+
+
+def test_lists_that_refuse_everyone_together_close_the_host_until_one_is_undone(stack):
+    stack.route(rules=text(OFFICE))
+    stack.up()
+    stack.gateway(rules=text(ONLY))
+
+    run = stack.up()
+    assert says(run.warnings(HOST, "RuleConflict")[0], "is blocked", "every visitor")
+    assert (stack.up().code, stack.pic("status").code) == (0, 6)
+    assert stack.live.door == OPEN.but(rules=in_pangolin(OFFICE), blocked=True)
+
+    stack.gateway()
+    assert (stack.up().code, stack.pic("status").code) == (0, 0)
+    assert stack.gets_in(ip="10.1.2.3")
+
+
+def test_such_lists_publish_no_new_host_and_fail_the_status(stack):
+    stack.gateway(rules=text(ONLY))
+    stack.route(rules=text(OFFICE))
+
+    assert (stack.up().code, stack.live, stack.pic("status").code) == (0, None, 6)
+
+
+def test_a_denial_that_leaves_the_dashboard_again_is_not_written_back(stack):
+    stack.route(rules=text(ADMIN))
+    stack.up()
+    stack.edit("rule", "deny ip 198.51.100.7")
+    assert stack.up().code == 8
+
+    stack.edit("rules", ADMIN)
+
+    assert (stack.up().code, stack.live.door.rules) == (0, in_pangolin(ADMIN))
+
+
+# The property
+
+OF_SOURCES = (None, None, OFFICE, ONLY, COUNTRIES, ADMIN, EVERYONE, (*ADMIN, *OFFICE))
+OF_DASHBOARD = ("deny ip 198.51.100.7", "deny path /secret/*", "allow ip 203.0.113.7")
+
+
+def is_denial(line):
+    return line[0] == "DROP"
+
+
+def merged(route, gateway):
+    """Return the list that the manual promises; None if it would refuse everyone unasked."""
+    lists = [in_pangolin(it) for it in (gateway, route) if it]
+    if route and all(map(is_denial, lists[-1])) and not all(map(is_denial, lists[0])):
+        lists.reverse()
+    first = []
+    for listed in lists:
+        first += listed[: next((at for at, it in enumerate(listed) if not is_denial(it)), None)]
+    rests = {tuple(it for it in listed if it not in first) for listed in lists} - {()}
+    if len(rests) <= 1:
+        return tuple(dict.fromkeys((*first, *next(iter(rests), ()))))
+    # Of the lists above, any two with different exceptions share none, and one denies everyone.
+    return None
+
+
+def edit(random, stack, sources):
+    """Make one edit of the route, the Gateway or the dashboard."""
+    place = random.choice(("route", "route", "gateway", "dashboard", "dashboard"))
+    if place == "dashboard" and stack.live and random.random() < 0.3:
+        stack.edit("rules", random.choice((OFFICE, ())))
+    elif place == "dashboard" and stack.live:
+        line = random.choice(OF_DASHBOARD)
+        if rule(line) not in stack.live.door.rules:
+            stack.edit("rule", line)
+    elif place != "dashboard":
+        sources[place] = random.choice(OF_SOURCES)
+        getattr(stack, place)(rules=text(sources[place]))
+
+
+@pytest.mark.parametrize(
+    "seed", [pytest.param(it, marks=pytest.mark.slow if it else ()) for it in range(12)]
+)
+def test_a_host_has_the_asked_list_its_last_one_or_the_approved_one_with_denials(stack, seed):
+    random, sources = Random(seed), {"route": None, "gateway": None}  # noqa: S311 - seeded edits
+    stack.route()
+    run, approved = stack.up(), ()
+    for _ in range(12):
+        digests = printed_digests(run)[-1:] if random.random() < 0.3 else []
+        if not digests:
+            edit(random, stack, sources)
+        had, asked = stack.live.door.rules, merged(**sources)
+
+        run = stack.up(full=True, acknowledge=",".join(digests))
+
+        door = stack.live.door
+        added = [it for it in door.rules if it not in approved]
+        is_approved = tuple(it for it in door.rules if it not in added) == approved
+        has_denials = all(is_denial(it) and it in had for it in added)
+        assert door.rules in (asked, had) or (is_approved and has_denials), (sources, had, approved)
+        assert door.blocked == (asked is None)
+        if door.rules == asked and run.code == 0:
+            approved = asked
+            assert admitted(door) <= admitted(OPEN.but(rules=in_pangolin(sources["gateway"] or ())))
