@@ -337,6 +337,8 @@ class Held:
         meanwhile: The `outcome`, where the verdict and `old` are too coarse for it.
         is_withheld: Whether the host is blocked or unpublished meanwhile, as the reason says.
         opens: Whether the host would become public, where `new` names only what it loses.
+        together_with: The digests of the host's other changes, if this one cannot be deployed
+            without them.
     """
 
     host: str
@@ -349,6 +351,12 @@ class Held:
     meanwhile: str = field(default="", compare=False)
     is_withheld: bool = field(default=False, compare=False)
     opens: bool = field(default=False, compare=False)
+    together_with: tuple[str, ...] = field(default=(), compare=False)
+
+    @property
+    def approval(self) -> str:
+        """The digests that let this change through, separated by commas."""
+        return ",".join((self.digest, *self.together_with))
 
     @property
     def stop(self) -> Stop:
@@ -386,12 +394,13 @@ def acknowledging(held: Sequence[Held]) -> str:
     """Return the digest that lets everything through that is held; empty for nothing.
 
     For one change it is that of the change, so that it stays valid if another one is held later.
+    The digest of an offered move follows after a comma, if a held change waits with that move.
     """
-    if not any(change.digest for change in held):
+    digests = [change.digest for change in held]
+    if not any(digests):
         return ""
-    if len(held) == 1:
-        return held[0].digest
-    return digest_of_all(change.digest for change in held)
+    moves = sorted({it for change in held for it in change.together_with}.difference(digests))
+    return ",".join((digests[0] if len(held) == 1 else digest_of_all(digests), *moves))
 
 
 def digest_of_all(digests: Iterable[str]) -> str:

@@ -201,4 +201,5 @@ def held_json(held: Held) -> Json:
         "insteadOf": held.new or None,
         "reason": held.reason,
         "digest": held.digest,
+        **({"togetherWith": list(held.together_with)} if held.together_with else {}),
     }

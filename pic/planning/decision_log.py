@@ -61,6 +61,12 @@ class DecisionLog(NoticeLog):
         if self._topics.isdisjoint(topics):
             self.put(notice)
 
+    def clear(self) -> None:
+        """Forget all that was logged, before a plan is made again."""
+        self._notices.clear()
+        self._topics.clear()
+        self._service_notice_counts.clear()
+
     def sorted(self) -> tuple[Notice, ...]:
         """Return the notices by object, host and reason."""
         return tuple(sorted(self._notices, key=lambda notice: notice.order))
@@ -80,6 +86,11 @@ class FullDecisionLog(DecisionLog):
     def __init__(self) -> None:
         super().__init__()
         self._decisions: dict[tuple[type, Key | str], list[Any]] = defaultdict(list)
+
+    def clear(self) -> None:
+        """Forget all notices and decisions."""
+        super().clear()
+        self._decisions.clear()
 
     def keep(self, subject: Key | str, decision: object) -> None:
         """Keep a decision about a source or a host."""

@@ -4,7 +4,8 @@
             claiming   resources     judge
 
 A target of hosts takes the first two steps through `desired_hosts`. Pi-hole takes the same steps
-for DNS records, in the package `dns`. `decide` takes the last step for all targets together.
+for DNS records, in the package `dns`. `decide` takes the last step for all targets together. If
+the plan offers a move, `follow_ups` tries that move, so that the offer can name what it raises.
 
 The steps get a `NoticeLog`, which has no method that reads. So no decision depends on the log.
 
@@ -17,7 +18,7 @@ from dataclasses import replace
 from typing import Protocol
 
 from pic.model.plan import Plan
-from pic.planning import read_failures
+from pic.planning import follow_ups, read_failures
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.desired import Desired
 from pic.planning.explain import accounting
@@ -100,6 +101,11 @@ def build(
     """
     log = log or DecisionLog()
     desired, plan = decide(request, planners, log)
+    raised = follow_ups.of(request, desired, plan, lambda it: decide(it, planners, NoticeLog())[1])
+    if raised:
+        log.clear()
+        request = replace(request, memory=replace(request.memory, follow_ups=raised))
+        desired, plan = decide(request, planners, log)
     log.desired = desired
     return replace(
         plan,

@@ -173,7 +173,7 @@ def _held(review: Review) -> list[Block]:
     if review.offline:
         return blocks
     return [
-        replace(block, source=f"digest {held.digest}")
+        replace(block, source=f"digest {held.approval}")
         for block, held in zip(blocks, review.changes.held, strict=True)
     ]
 

@@ -56,7 +56,7 @@ def lines(
         else:
             yield line
     for change in held:
-        step = renderer.step(Approve(change.digest))
+        step = renderer.step(Approve(change.approval))
         message = f"{change.host} is held ({change.verdict}). To approve the change, {step}"
         fields = {
             **held_fields[change.host],

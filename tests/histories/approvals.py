@@ -10,11 +10,12 @@ from tests.histories import reach, serving
 from tests.histories.doors import STRANGERS, admitted
 from tests.histories.steps import COMMON_HOST, HOSTS, RECORDS, STACKS, full_name, short_name
 
-_DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16})\b")
+_DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16}(?:,[0-9a-f]{12,16})*)\b")
 # The verdict that the digest in a notice stands for.
 _OFFERS = {"HostConflict": "moved", "SharedUnapproved": "shared", "UnknownFilter": "shared"}
 _OFFERS |= {"ProxyLoginLost": "lost"}
 _SHARING = re.compile("would also expose|to trusted in")
+_WEAKENING = re.compile("more visitors would get in|no longer pass|no longer has")
 _REMOVALS = re.compile(
     r"(record|host)s?(?: that pic has seen with a source)? would be removed: (.*)"
 )
@@ -119,6 +120,7 @@ def _shown(document):
     of_all = _DIGEST.search(document.get("heldCommand") or "")
     for held in document.get("held", ()):
         host = short_name(held["host"])
+        yield from ((it, (host, "all", "held"), host, "moved") for it in _moves(held, document))
         for verdict in _verdicts(held):
             if "digest" in held:
                 yield held["digest"], (host, "all"), host, verdict
@@ -130,6 +132,11 @@ def _shown(document):
     if offer := _DIGEST.search(refusal):
         for host in _removed_by(refusal):
             yield offer[1], ("refusal", "all"), host, "refused"
+
+
+def _moves(held, document):
+    """Return the digest of the offered move with which a held change waits, if there is one."""
+    return set(held.get("togetherWith", ())) - {it.get("digest") for it in document["held"]}
 
 
 def _verdicts(held):
@@ -146,6 +153,10 @@ def _in_warning(notice):
     digests, choices = _DIGEST.findall(notice["message"]), ((host, "all"), ("warnings",))
     for digest, chosen_by in zip(reversed(digests), choices, strict=False):
         yield digest, chosen_by, host, _OFFERS[notice["reason"]]
+        # The offer of a move includes the digests of the holds that would stop it.
+        for verdict, words in (("shared", _SHARING), ("weakened", _WEAKENING)):
+            if "," in digest and words.search(notice["message"]):
+                yield digest, chosen_by, host, verdict
 
 
 def _refusal(document):

@@ -123,9 +123,9 @@ def status_of(
 
 def _offers(shown: Shown, refused: str) -> Iterator[tuple[str, str]]:
     """Yield each digest that a user may approve, with what it is for."""
-    for digest in filter(None, refused.split(",")):
-        yield digest, "the run that the guard has refused"
-    yield from ((it.digest, it.what) for it in shown.offers)
-    if shown.held:
-        yield acknowledging(shown.held), f"all {len(shown.held):,} held changes"
+    offers = [(refused, "the run that the guard has refused")]
+    offers.append((acknowledging(shown.held), f"all {len(shown.held):,} held changes"))
+    offers += [(it.digest, it.what) for it in shown.offers]
+    for digests, what in offers:
+        yield from ((digest, what) for digest in digests.split(",") if digest)
     yield from ((it.digest, f"the held change of {it.host} ({it.verdict})") for it in shown.held)

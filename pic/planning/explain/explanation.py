@@ -280,7 +280,7 @@ class Explanation(HostOrPort):
         # reject the digest, so the report does not offer it.
         if held.digest in self.unoffered:
             return "pic leaves what was set in Pangolin, so change it there"
-        step = wording.step(Approve(held.digest))
+        step = wording.step(Approve(held.approval))
         if held.verdict in (Verdict.REMOVED, Verdict.OUTSIDE):
             return f"To keep it, undo the change. To delete it, {step}"
         return f"To approve the change, {step}"

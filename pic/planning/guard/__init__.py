@@ -8,7 +8,7 @@ Begin with `judge`, which has the steps in their order:
   `server_names`. `take_overs` adds those after which strangers reach more.
 - `deletions` adds the deletions that would lose what pic cannot make again, and closes their hosts.
 - `digests` gives each such change a digest, and `approvals` says which of them the user has
-  approved.
+  approved. `joint_changes` finds those that can be approved only together.
 - `holds` undoes the other changes, and `hold_marks` keeps them held in later runs.
 - `added_protection` still deploys new blocks and first logins. `kept_rules` blocks a host whose
   old list of rules cannot stand in for the new one.

@@ -39,23 +39,26 @@ class Approvals:
         """
         if not self._given:
             return []
+        # Planning has accepted the digests of these already, so no report has shown them as held.
+        approved = [it for it in changes if self.is_offered_move(it)]
+        changes = [it for it in changes if not self.is_offered_move(it)]
         digests_by_change = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
         # `zip` groups the digests by format. Each group gives one hash that approves all changes.
         approves_all = self._use(
             *(digest_of_all(set(it)) for it in zip(*digests_by_change, strict=True))
         )
-        approved = []
         for change, digests in zip(changes, digests_by_change, strict=True):
-            # Planning has accepted the digest of this move already. A lock from another namespace's
-            # Secret needs an approval of its own.
-            is_approved_move = (
-                change.verdict is Verdict.MOVED
-                and change.subject.id in self._approved_moves
-                and not change.foreign_locks
-            )
-            if self._use(*digests) or approves_all or is_approved_move:
+            if self._use(*digests) or approves_all:
                 approved.append(change)
         return approved
+
+    def is_offered_move(self, change: GuardedChange) -> bool:
+        """Say whether a change is a move whose offer this run has the digest of.
+
+        A lock from another namespace's Secret needs an approval of its own.
+        """
+        is_move = change.verdict is Verdict.MOVED and not change.foreign_locks
+        return is_move and change.subject.id in self._approved_moves
 
     def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the warnings about a host's proxy that are approved, alone or for all hosts.

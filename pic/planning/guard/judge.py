@@ -5,7 +5,7 @@ Each verdict is about one subject: a host or a DNS record. So one held change st
 namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -20,6 +20,7 @@ from pic.planning.guard import (
     added_protection,
     deletions,
     hold_marks,
+    joint_changes,
     kept_rules,
     refused_run,
     removals,
@@ -73,6 +74,8 @@ class _Decision:
         warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
             digest that ends the warning.
         approved_ids: The hosts and records for which this run uses up a digest.
+        stuck_moves: The digest of each offered move that is approved, but waits for a held change,
+            by host.
     """
 
     of_hosts: Verdicts
@@ -82,6 +85,7 @@ class _Decision:
     held: Sequence[GuardedChange]
     warnings: Sequence[GuardedChange]
     approved_ids: set[str]
+    stuck_moves: Mapping[str, str]
 
 
 class _Guard:
@@ -104,37 +108,65 @@ class _Guard:
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
-        host_verdicts, record_verdicts, examined = self._verdicts()
-        need_approval = examined.changes
+        unmoved = host_verdicts, record_verdicts, examined = self._verdicts()
         # `offers` has the warnings about routes that a proxy exposes already.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
-        approved = self._approvals.of_held(need_approval) + self._approvals.of_warnings(warnings)
+        approved = self._approvals.of_held(examined.changes) + self._approvals.of_warnings(warnings)
         # pic's first release had one digest for a whole run. If the run removes everything, that
         # digest only lifts the refusal, and approves no held change.
         if not (host_verdicts.nothing_survives or record_verdicts.nothing_survives):
-            approved += self._approvals.of_first_release(need_approval, self._desired)
-        # A subject that its owner has given up counts as removed until its move is approved.
-        if moved := ids_of(it for it in approved if it.is_given_up):
+            approved += self._approvals.of_first_release(examined.changes, self._desired)
+        given = set(map(self._digests.of, approved))
+        while True:
+            # A subject that its owner has given up counts as removed until its move is approved.
             # An approved move is no removal, so it must not count against the other removals.
-            host_verdicts, record_verdicts, examined = self._verdicts(moved)
-            need_approval = examined.changes
-        approved_digests = {self._digests.of(it) for it in approved}
-        held = [it for it in need_approval if self._digests.of(it) not in approved_digests]
+            moved = ids_of(it for it in approved if it.is_given_up)
+            host_verdicts, record_verdicts, examined = self._verdicts(moved) if moved else unmoved
+            approved_digests = set(map(self._digests.of, approved))
+            held = [it for it in examined.changes if self._digests.of(it) not in approved_digests]
+            # A change that this run would not declare stays held, and its digest stays unused. That
+            # may in turn stop another change of its host.
+            held_by_host = joint_changes.by_host(held)
+            stuck_moves = {
+                host: digest
+                for host, digest in self._desired.approved_moves.items()
+                if host in held_by_host and not joint_changes.can_move(held_by_host[host])
+            }
+            passing = [it for it in approved if self._passes(it, held_by_host, stuck_moves)]
+            if len(passing) == len(approved):
+                break
+            approved = passing
+        held = [
+            replace(it, reason=it.reason + _TOGETHER) if self._digests.of(it) in given else it
+            for it in held
+        ]
         # Another namespace gets a closed host only as a new resource, in a later run.
         deleted = ids_of(it for it in approved if it.closes)
         held += [it for it in examined.postponed if it.subject.id in deleted]
-        # A host that waits at its proxy gets no entry that could keep an approval, if it is not
-        # live or stays closed.
-        waiting = ids_of(
-            it for it in held if it.tokens and (it.subject.live is None or it.subject.is_closed)
-        )
-        in_vain = [it for it in approved if it.subject.id in waiting]
-        held += [replace(it, reason=it.reason + _TOGETHER) for it in in_vain]
-        approved = [it for it in approved if it.subject.id not in waiting]
-        approved_ids = ids_of(approved).union(self._desired.approved_owners)
+        approved_ids = ids_of(approved).union(self._desired.approved_owners) - stuck_moves.keys()
         return _Decision(
-            host_verdicts, record_verdicts, examined, approved, held, warnings, approved_ids
+            host_verdicts,
+            record_verdicts,
+            examined,
+            approved,
+            held,
+            warnings,
+            approved_ids,
+            stuck_moves,
         )
+
+    def _passes(
+        self,
+        change: GuardedChange,
+        held: Mapping[str, Sequence[GuardedChange]],
+        stuck_moves: Collection[str],
+    ) -> bool:
+        """Say whether an approval counts, given the changes that stay held, by host."""
+        # If an offered move were held, the guard would remove a host that its owner still asks for.
+        if self._approvals.is_offered_move(change):
+            return True
+        host = change.subject.id
+        return host not in stuck_moves and joint_changes.can_pass(change, held.get(host, ()))
 
     def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts, Deletions]:
         """Return the verdicts on hosts and on records, and the examination of their deletions.
@@ -179,6 +211,12 @@ class _Guard:
             self._shared_host_guard.settle(builder, decision.approved)
         deletions.close(builder, request, hosts, decision.held, decision.of_hosts)
         resources = {host: self._with_unmanaged(it) for host, it in builder.resources.items()}
+        # The entry of a withheld host must also tell the dashboard's rules from pic's.
+        for host in builder.withheld.keys() & resources.keys():
+            withheld = builder.withheld[host]
+            by_hand = replace(withheld.resource.unmanaged, rules=resources[host].unmanaged.rules)
+            resource = replace(withheld.resource, unmanaged=by_hand)
+            builder.withheld[host] = replace(withheld, resource=resource)
         return replace(
             builder, resources=widened_hosts.supported_by_crd(request, resources, notices)
         )
@@ -279,7 +317,7 @@ class _Guard:
         )
         if self._shared_host_guard:
             self._shared_host_guard.warn(resources, digests)
-        reported = [_as_held(it, digests.of(it)) for it in held_changes]
+        reported = _reported(held_changes, digests, decision.stuck_moves)
         planned = self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
@@ -325,6 +363,21 @@ def _shared_host_guard(
     from pic.planning.guard.proxies.sharing import SharedHostGuard  # noqa: PLC0415 - few runs need it
 
     return SharedHostGuard(request, hosts, desired, notices)
+
+
+def _reported(
+    held: Sequence[GuardedChange], digests: Digests, stuck_moves: Mapping[str, str]
+) -> Iterator[Held]:
+    """Yield each held change with its digest, and with the digests that it needs besides."""
+    by_host = joint_changes.by_host(held)
+    for change in held:
+        host = change.subject.id
+        of_host, together_with = by_host.get(host, []), []
+        if host in stuck_moves or not joint_changes.can_pass(change, of_host):
+            together_with = [digests.of(it) for it in of_host if it is not change]
+        if host in stuck_moves:
+            together_with.append(stuck_moves[host])
+        yield replace(_as_held(change, digests.of(change)), together_with=tuple(together_with))
 
 
 def _as_held(change: GuardedChange, digest: str) -> Held:

@@ -24,7 +24,7 @@ from pic.planning.hosts import access_merge, effective_access, protections, stac
 from pic.planning.hosts.claims import Claim, ClaimedHost, ConflictAdvice
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import FollowUp, Memory
 
 # An offer to move a host is only a digest in the notice of the claim that loses. It is no held
 # change, so it lets no run exit with code 8, and a tenant gains nothing by claiming a host.
@@ -34,6 +34,7 @@ FINISH = "The host has moved there from this namespace. Remove the host here to 
 _ALREADY_OWNS = "its namespace already owns the host"
 # Digests are made of it.
 _MOVE_IN_WORDS = "from {} ({}) to {} ({})"
+_NO_FOLLOW_UP = FollowUp()
 
 
 @frozen
@@ -46,6 +47,7 @@ class MoveOffer:
         digest: Acknowledges exactly this move.
         earlier: Its digest in releases before 0.3.
         replaces: Whether the host also changes its visibility, and so needs a new resource.
+        follow_up: The holds that the move would raise.
     """
 
     namespace: str
@@ -53,12 +55,16 @@ class MoveOffer:
     digest: str
     earlier: str = ""
     replaces: bool = False
+    follow_up: FollowUp = _NO_FOLLOW_UP
 
     @property
     def advice(self) -> ConflictAdvice:
-        """The sentence that says how to approve the move."""
-        remedy = Approve(self.digest)
-        text = f"To move it {self.change}, the platform team can {wording.step(remedy)}"
+        """The sentences that say what the move would raise, and how to approve it."""
+        remedy = Approve(",".join((self.digest, *self.follow_up.digests)))
+        with_it = " and approve that too" if self.follow_up.digests else ""
+        text = f"To move it {self.change}{with_it}, the platform team can {wording.step(remedy)}"
+        if reasons := ". Besides, ".join(self.follow_up.reasons):
+            text = f"A move would need a further approval: {reasons}. {text}"
         if self.replaces:
             text += ". That deletes its resource, with all that was added in Pangolin's dashboard"
         return ConflictAdvice(text, remedy)
@@ -116,7 +122,8 @@ def _offer(
     )
     earlier = digest_of(*move_identity, earlier_change, *entry_version)
     replaces = live is not None and live.is_observed and before.private != requested.private
-    return MoveOffer(home, change, digest, earlier, replaces)
+    follow_up = memory.follow_ups.get(digest, _NO_FOLLOW_UP)
+    return MoveOffer(home, change, digest, earlier, replaces, follow_up)
 
 
 def settle(

@@ -167,6 +167,19 @@ NO_REGISTER = Register()
 
 
 @frozen
+class FollowUp:
+    """What the guard would hold once an offered move is approved.
+
+    Attributes:
+        reasons: That of each held change.
+        digests: Those that must be approved with the move; empty if it can be deployed alone.
+    """
+
+    reasons: tuple[str, ...] = ()
+    digests: tuple[str, ...] = ()
+
+
+@frozen
 class Memory:
     """What pic remembers of its hosts and DNS records, and of those of other stacks.
 
@@ -183,6 +196,7 @@ class Memory:
             API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: As in `StateMemory`.
+        follow_ups: What a trial in this run has found for the offer of a move, by its digest.
     """
 
     ownership: Ownership
@@ -197,6 +211,7 @@ class Memory:
     keeps_hashes: bool = False
     writes: Writes = NO_WRITES
     carried: Register = NO_REGISTER
+    follow_ups: Mapping[str, FollowUp] = field(default_factory=dict)
 
     def is_confirmed(self, host: str) -> bool:
         """Say whether a host's last write is known to be complete, so that its entry is a fact."""

@@ -234,7 +234,7 @@ def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern
         text = " ".join(
             (f"This {'DNS record' if '/' in held.host else 'host'} {block.label}.", *block.details)
         )
-        digest = "" if held.digest in explained.unoffered else held.digest
+        digest = "" if held.digest in explained.unoffered else held.approval
         yield Concern(_clipped(text, LONGEST_SENTENCE), digest)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
     texts += errors

@@ -53,7 +53,9 @@ def of_held(changes: Sequence[Held], approval: Callable[[str], str] | None = Non
         approval: Returns the command that approves a digest; None shows no command.
     """
     if approval and len(changes) > blocks.MANY:
-        return [Block("!", it.host, would(it), it.digest, (sentence(it.reason),)) for it in changes]
+        return [
+            Block("!", it.host, would(it), it.approval, (sentence(it.reason),)) for it in changes
+        ]
     return [
         Block("!", it.host, would(it), details=tuple(_held_details(it, approval))) for it in changes
     ]
@@ -69,7 +71,8 @@ def _held_details(held: Held, approval: Callable[[str], str] | None) -> Iterator
     if not held.is_withheld:
         yield f"For now, the {noun} {held.outcome}{instead}."
     if approval:
-        yield f"To approve: {approval(held.digest)}"
+        others = " it with the host's other changes" if held.together_with else ""
+        yield f"To approve{others}: {approval(held.approval)}"
 
 
 def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:

@@ -261,6 +261,7 @@ def as_json(review: Review) -> Json:
         - `stays`: What stays in force.
         - `insteadOf`: What would replace it; null for a removal.
         - `digest`: Approves exactly this change.
+        - `togetherWith`: The digests that have to be approved with it; absent if there are none.
     - `heldCommand`: The command that approves all held changes.
     - `public`: The new ports, and the hosts that become public or `rules-only`.
     - `outside`: The PangolinResources that the files themselves add, change or remove.

@@ -174,7 +174,7 @@ def _without_empty_lists(changes: Changes) -> Changes:
 
 def _without_digests(context: RunContext) -> RunContext:
     """Return the context without the digests of held changes, which no deployment would accept."""
-    held = tuple(replace(it, digest="") for it in context.plan.held)
+    held = tuple(replace(it, digest="", together_with=()) for it in context.plan.held)
     notices = tuple(map(_without_remedy, context.plan.notices))
     plan = replace(context.plan, held=held, held_earlier=(), notices=notices)
     return replace(context, plan=plan, changes=replace(context.changes, held=held))

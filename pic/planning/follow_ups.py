@@ -1,0 +1,53 @@
+"""Finds what the guard would hold once the offer of a move is approved, so the offer can say it.
+
+An offer is made before the guard has seen the host in its new namespace. So pic plans once more, as
+if the offer were approved. If a hold would then keep the host where it is, the offer has the digest
+of that hold too.
+"""
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+
+from pic.core.remedies import Approve
+from pic.model.plan import Plan
+from pic.planning.desired import Desired
+from pic.planning.ownership.memory import FollowUp, PlanRequest
+
+
+def of(
+    request: PlanRequest, desired: Desired, plan: Plan, decide: Callable[[PlanRequest], Plan]
+) -> dict[str, FollowUp]:
+    """Return the holds that each offer would raise, by its digest. Most offers raise none.
+
+    Args:
+        request: What the plan was made for.
+        desired: Has the offers.
+        plan: Has the held changes that the user sees anyway.
+        decide: Plans another request, and logs nothing.
+    """
+    # One trial can move a host to only one namespace. A further rival learns of a hold once its
+    # move is approved, and that hold then has the command for both.
+    offers: dict[str, str] = {}
+    for refused in desired.refused_hosts:
+        if isinstance(remedy := refused.problem.remedy, Approve):
+            offers.setdefault(refused.host, remedy.digest)
+    if not offers:
+        return {}
+    trial = decide(_with_approvals(request, offers.values()))
+    shown = {(it.host, it.verdict, it.new) for it in plan.held}
+    found = {}
+    for host, digest in offers.items():
+        held = [it for it in trial.held if it.host == host]
+        if needed := [it for it in held if digest in it.together_with]:
+            reasons = tuple(it.reason for it in needed)
+            found[digest] = FollowUp(reasons, digests=tuple(it.digest for it in needed))
+        elif raised := [it for it in held if (host, it.verdict, it.new) not in shown]:
+            found[digest] = FollowUp(tuple(it.reason for it in raised))
+    return found
+
+
+def _with_approvals(request: PlanRequest, digests: Collection[str]) -> PlanRequest:
+    """Return a request in which exactly these digests are approved."""
+    settings = replace(request.settings, acknowledge=",".join(digests))
+    memory = replace(request.memory, limits=replace(request.memory.limits, settings=settings))
+    return replace(request, settings=settings, memory=memory)

@@ -1,0 +1,51 @@
+"""Finds the held changes of a host that cannot be deployed one without the other.
+
+A held move, for example, keeps the host as it is live. To approve only its wider access would use
+up a digest and change nothing. So that digest stays unused, and the command that pic prints for
+such a change has the digests of all held changes of its host.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+
+from pic.model.notices import Verdict
+from pic.planning.guard.holds import hold
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject
+from pic.planning.ownership import moves
+
+
+def by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
+    """Return the changes of each host, without removals, which always stand alone."""
+    found = defaultdict(list)
+    for change in changes:
+        if isinstance(change.subject, HostSubject) and change.verdict not in REMOVALS:
+            found[change.subject.id].append(change)
+    return dict(found)
+
+
+def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
+    """Say whether a run would declare an approved change, although those in `held` wait.
+
+    `held` has the changes of its host from `by_host`. It may contain `change` itself.
+    """
+    host, others = change.subject, [it for it in held if it is not change]
+    if not others or not isinstance(host, HostSubject) or change.verdict in REMOVALS:
+        return True
+    if change.verdict is Verdict.MOVED and host.planned_move() and not change.foreign_locks:
+        return can_move(others)
+    outcome = hold(others)
+    resource = outcome.remembered
+    # A host without an entry keeps nothing, and the entry of a closed host stays as it is.
+    if resource is None or (resource.held and host.is_closed):
+        return False
+    if change.tokens:
+        # The register keeps an approval at a proxy, but only for the owners that it has.
+        has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
+        return not (resource.held and has_new_owners)
+    return outcome != hold([*others, change])
+
+
+def can_move(held: Sequence[GuardedChange]) -> bool:
+    """Say whether a host would get to its new namespace, although some changes of it wait."""
+    resource = hold(held).remembered
+    return resource is not None and not resource.held
