@@ -143,6 +143,9 @@ def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
         public=" ".join(proxy.public),
         sources=" ".join(proxy.sources),
         protected=" ".join(proxy.protected),
+        passed=[
+            {"name": it.name, "kind": it.kind, "marks": " ".join(it.marks)} for it in proxy.passed
+        ],
     )
 
 

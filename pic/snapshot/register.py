@@ -22,6 +22,7 @@ from pic.model.register import (
     GoneBy,
     HostEntry,
     LastMove,
+    PassedFilter,
     ProxyEntry,
     RecordEntry,
     Register,
@@ -283,7 +284,13 @@ def _proxy(value: Raw) -> ProxyEntry | None:
         _words(value, "public"),
         _words(value, "sources"),
         _words(value, "protected"),
+        tuple(map(_passed_filter, list_field(value, "passed"))),
     )
+
+
+def _passed_filter(value: object) -> PassedFilter:
+    body = mapping(value, "a filter")
+    return PassedFilter(text(body.get("name")), text(body.get("kind")), _words(body, "marks"))
 
 
 def _last_move(value: Raw) -> LastMove | None:

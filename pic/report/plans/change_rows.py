@@ -174,7 +174,7 @@ def _hosts(review: Review) -> Iterator[Row]:
     for it in review.lost_logins:
         after, why = AccessLevel.PUBLIC, (it.message,)
         yield Row(
-            it.host or "", it.about.namespace, Effect.PUBLIC, "login at the proxy", after, why
+            it.host or "", it.about.namespace, Effect.PUBLIC, "filter at the proxy", after, why
         )
     for entry in review.changes.collected:
         yield Row(entry.host, entry.namespace, Effect.DELETED, why=(tables.collected(entry),))

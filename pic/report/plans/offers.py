@@ -41,5 +41,5 @@ def _what(notice: Notice) -> str:
     if notice.reason is Reason.HOST_CONFLICT:
         return f"the request of {notice.about.namespace} for {notice.host}"
     if notice.reason is Reason.PROXY_LOGIN_LOST:
-        return f"that {notice.host} has lost its proxy's login"
+        return f"that {notice.host} has lost a filter at its proxy"
     return f"what {notice.host} already exposes through its proxy"

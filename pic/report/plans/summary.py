@@ -51,7 +51,7 @@ def work(review: Review) -> list[str]:
         _many(len(records.updated), "DNS record to change", "DNS records to change"),
         _many(len(records.removed), "DNS record to remove", "DNS records to remove"),
         _many(len(review.outside), "change outside pic", "changes outside pic"),
-        _many(len(review.lost_logins), "lost login at the proxy", "lost logins at the proxy"),
+        _many(len(review.lost_logins), "lost filter at the proxy", "lost filters at the proxy"),
     ]
     return list(filter(None, parts))
 

@@ -1,12 +1,11 @@
-"""Finds the routes that have lost their login at the proxy. An external check counts as a login.
+"""Finds the routes that have lost a login or another filter at the proxy.
 
-A route has three *marks*, for its object, its path and its host. The register remembers each path
-with a login, and the objects and hosts whose routes all have one. A login is lost once only routes
-without one have such a mark. So pic notices the loss even if the route is renamed, returns or
-moves, and an owner can still add an open path beside a login.
+`missed_filters` follows each filter by itself. This module also follows whether a route has any
+login at all, for which an external check counts too. That shows the losses that block a host, and
+it is all that the registers of releases up to 0.4 know. `route_marks` says how a route is
+recognised.
 """
 
-from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
@@ -14,12 +13,13 @@ from pic.core.frozen import frozen
 from pic.model.notices import Verdict, digest_of
 from pic.model.policy import AccessPolicy
 from pic.model.register import ProxyEntry
+from pic.planning.guard.proxies.missed_filters import FilterHistory, may_replace_login
+from pic.planning.guard.proxies.route_marks import HOST_MARK, RouteMarks
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, by_object, mark_of
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, by_object
 
-_HOST_MARK = "*"
 # An entry with logins and without any mark would read like one of release 0.3.
 _NO_MARK = "-"
 # An object may have thousands of paths, and the register has little room.
@@ -28,32 +28,53 @@ _MOST_MARKS = 100
 
 @frozen
 class ProxyLogins:
-    """The logins at a host's proxy, compared with those that the register remembers.
+    """The logins and other filters at a host's proxy, compared with what the register remembers.
 
     Attributes:
         names: The names of the filters that are a login, or have replaced one.
         marks: The marks that the routes with a login give the register.
         open_marks: The marks of the routes without a login.
         before: What pic last saw at this proxy.
-        lost: The routes that have lost their login, and that strangers can reach.
+        opened: The routes that have lost their last login, and that strangers can reach.
         is_undecided: Whether only a later run can tell if a missing login matters.
+        filters: The same comparison for each single filter.
     """
 
     names: set[str]
     marks: set[str]
     open_marks: set[str]
     before: ProxyEntry
-    lost: Sequence[ProxyRoute]
+    opened: Sequence[ProxyRoute]
     is_undecided: bool
+    filters: FilterHistory
+
+    @property
+    def lost(self) -> list[ProxyRoute]:
+        """The routes that have lost any filter, and that strangers can reach."""
+        missing = (route for it in self.filters.missed for route in it.routes)
+        return [*dict.fromkeys((*self.opened, *missing))]
+
+    @property
+    def without_login(self) -> list[ProxyRoute]:
+        """Those of them whose loss may block the host: a sure login, or the last check."""
+        missing = (route for it in self.filters.missed if it.is_login for route in it.routes)
+        return [*self.opened, *missing]
 
     @property
     def token(self) -> str:
-        """A hash of the routes in `lost` and their paths, which an approval covers."""
-        return digest_of(*(it.shown for it in by_object(self.lost)))
+        """A hash of the routes in `lost`, their paths and their missed filters, for an approval."""
+        missed = {it.name for it in self.filters.missed}
+        # Release 0.4 named no filter in the digest of a route that has lost its last login.
+        if self.opened:
+            missed.difference_update(self.before.logins)
+        return digest_of(*(it.shown for it in by_object(self.lost)), *sorted(missed))
 
     def change(self, host: HostSubject) -> GuardedChange:
-        """Return the change by which strangers reach the routes that have lost their login."""
-        gone = " and ".join(sorted(set(self.before.logins) - self.names)) or "a login"
+        """Return the change by which strangers reach the routes that have lost a filter."""
+        names = {it.name for it in self.filters.missed}
+        if self.opened:
+            names.update(set(self.before.logins) - self.names)
+        gone = " and ".join(sorted(names)) or "a login"
         routes = " and ".join(it.shown for it in by_object(self.lost))
         reason = f"the proxy no longer has {gone} in front of {routes}"
         stays = "protection" if host.live else "unpublished state"
@@ -61,21 +82,22 @@ class ProxyLogins:
             Verdict.WEAKENED, host, (stays, "public"), reason, tokens=(self.token,), cause=gone
         )
 
-    def added_to(self, entry: ProxyEntry, *, is_login_lost: bool) -> ProxyEntry:
-        """Return an entry with the logins and marks that the register must keep.
+    def added_to(self, entry: ProxyEntry, *, is_lost: bool) -> ProxyEntry:
+        """Return an entry with the filters and marks that the register must keep.
 
-        It keeps the marks of an absent route. `is_login_lost` says that nobody has approved a loss
-        yet, and then it keeps the lost login too.
+        It keeps the marks of an absent route. `is_lost` says that nobody has approved a loss yet,
+        and then it keeps what was lost too.
         """
         names, earlier = {*entry.logins, *self.names}, set(self.before.protected) - self.marks
-        if self.is_undecided or is_login_lost:
+        if self.is_undecided or (is_lost and self.opened):
             names.update(self.before.logins)
         else:
             earlier -= self.open_marks
         marks = [*sorted(self.marks), *sorted(earlier - {_NO_MARK})][:_MOST_MARKS]
         if names and not marks:
             marks = [_NO_MARK]
-        return replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(marks)))
+        entry = replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(marks)))
+        return self.filters.added_to(entry, is_missed=is_lost)
 
 
 def compared(
@@ -85,7 +107,7 @@ def compared(
     unlisted: Collection[str],
     owners: Collection[str],
 ) -> ProxyLogins:
-    """Return the logins of a virtual host, and the routes that have lost theirs.
+    """Return the filters of a virtual host, and the routes that have lost one.
 
     Args:
         virtual_host: The routes and filters that the proxy has now.
@@ -99,46 +121,28 @@ def compared(
         before = ProxyEntry("")
     # Release 0.3 has stored only the names.
     if before.logins and not before.protected:
-        before = replace(before, protected=(_HOST_MARK,))
-    filters: dict[ProxyRoute, list[RouteFilter]] = defaultdict(list)
-    for it in virtual_host.filters:
-        filters[it.route].append(it)
-    # A route without a backend only redirects, or only opts in.
-    routes = [it for served in virtual_host.served for it in served.routes if it.rule.backends]
-    marks = {it: _marks(it, virtual_host.host) for it in routes}
-    logins = {it: _logins(filters[it], before) for it in routes}
-    vacated = set(before.protected).difference(*(marks[it] for it in routes if logins[it]))
-    for route in routes:
-        if marks[route] & vacated:
-            logins[route] = _replacements(filters[route], before)
-    # The next run counts a replacement like any login, so this run must do so too.
-    vacated = vacated.difference(*(marks[it] for it in routes if logins[it]))
-    open_routes = [it for it in routes if not logins[it]]
-    open_marks = set().union(*(marks[it] for it in open_routes))
-    # Only an owner's login counts beside an open route, or a guest could have the host blocked.
-    of_owners = (it for it in routes if logins[it] and it.about.namespace in owners)
-    protected_paths = set().union(*map(_path_marks, of_owners))
-    lost = [it for it in open_routes if marks[it] & vacated]
+        before = replace(before, protected=(HOST_MARK,))
+    routes = RouteMarks(virtual_host, owners)
+    logins = {route: _logins(filters, before) for route, filters in routes.filters.items()}
+    for route in routes.left(before.protected, {it for it in logins if logins[it]}):
+        found = routes.filters[route]
+        # The next run counts a replacement like any login, so this run must do so too.
+        logins[route] = {it.filter.name for it in found if may_replace_login(it, before)}
+    covered = {it for it in logins if logins[it]}
+    left = routes.left(before.protected, covered)
     # A policy is named after its kind. If pic may not list that kind, the login may still be there.
     is_unread = any(it.partition(" ")[0] in unlisted for it in before.logins)
     return ProxyLogins(
-        set().union(*logins.values()),
-        (set().union(*marks.values()) - open_marks) | protected_paths,
-        open_marks,
-        before,
-        [] if is_unread else [it for it in lost if strangers.can_reach(it.rule.paths, policy)],
+        names=set().union(*logins.values()),
+        marks=set(routes.to_remember(covered)),
+        open_marks=routes.of_others(covered),
+        before=before,
+        opened=[]
+        if is_unread
+        else [it for it in left if strangers.can_reach(it.rule.paths, policy)],
         is_undecided=is_unread or policy.blocked,
+        filters=FilterHistory(routes, before, policy, unlisted),
     )
-
-
-def _marks(route: ProxyRoute, host: str) -> set[str]:
-    """Return the marks of a route. A wildcard route or a default backend has none for the host."""
-    marks = {mark_of(route.about), *_path_marks(route)}
-    return marks | {_HOST_MARK} if route.host == host else marks
-
-
-def _path_marks(route: ProxyRoute) -> set[str]:
-    return {digest_of(it)[:8] for it in route.shown}
 
 
 def _logins(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
@@ -147,12 +151,3 @@ def _logins(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
     A former login still counts if pic cannot read it now, or gives it another kind.
     """
     return {it.filter.name for it in filters if it.is_check or it.filter.name in before.logins}
-
-
-def _replacements(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
-    """Return the names of the new filters, such as a plugin, that may stand in for a login.
-
-    pic warns about each of them. A trusted filter has no warning, and may only set headers.
-    """
-    found = {it.filter.name for it in filters if it.may_protect and not it.is_trusted}
-    return found - set(before.filters)

@@ -1,6 +1,6 @@
 """Guards the hosts whose backend is a proxy, which serves every route of a host.
 
-An unapproved route, an unknown filter or a lost login holds a host before strangers can reach it.
+An unapproved route, an unknown filter or a lost filter holds a host before strangers can reach it.
 Once they can, the proxy serves each change at once, and pic mostly warns. It blocks a host only for
 an address list, for an unknown filter on a new route of the host's owner, and for a lost login.
 """
@@ -91,22 +91,31 @@ class SharedHostGuard:
             self._judge_live(known_host, planned, virtual_host)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
         elif self._request.snapshot.shows_what_is_new:
-            unapproved = self._unapproved_as_new(
-                planned, virtual_host, doubts_kinds=self._is_strict
-            )
-            if unapproved.items:
-                entry = HostEntry(planned.host, *planned.key)
-                host = known_host or HostSubject(planned.host, entry, None, planned)
-                noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-                change = unapproved.change(host, f"away from the {noun}")
-                if is_behind:
-                    change = replace(change, meanwhile="stays with its present owners")
-                self.changes.append(change)
+            self._judge_new(planned, virtual_host, is_behind=bool(is_behind))
             logins = self._logins(planned, virtual_host)
             if former_host and logins.lost:
                 self.changes.append(logins.change(former_host))
                 # While its move is held, a live host already leads to the routes of the new owners.
-                self._without_login.add(planned.host)
+                if logins.without_login:
+                    self._without_login.add(planned.host)
+
+    def _judge_new(self, planned: Resource, virtual_host: VirtualHost, *, is_behind: bool) -> None:
+        """Hold a host that is new at its proxy, or gets new owners, for what it would expose there.
+
+        `is_behind` says that it leads to that proxy already.
+        """
+        unapproved = self._unapproved_as_new(planned, virtual_host, doubts_kinds=self._is_strict)
+        if not unapproved.items:
+            return
+        entry = HostEntry(planned.host, *planned.key)
+        host = self._hosts.known.get(planned.host) or HostSubject(
+            planned.host, entry, None, planned
+        )
+        noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
+        change = unapproved.change(host, f"away from the {noun}")
+        if is_behind:
+            change = replace(change, meanwhile="stays with its present owners")
+        self.changes.append(change)
 
     def _judge_live(self, host: HostSubject, planned: Resource, virtual_host: VirtualHost) -> None:
         """Hold, block or only warn about a host that is live behind its proxy already.
@@ -138,7 +147,7 @@ class SharedHostGuard:
 
     def _blocks(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
         """Say whether a lost login blocks its host, which only that of an owner's route does."""
-        is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.lost)
+        is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.without_login)
         return is_by_owner and self._is_strict and self._can_block
 
     def _only_stays(self, host: str, virtual_host: VirtualHost) -> bool:
@@ -287,13 +296,11 @@ class SharedHostGuard:
         resource = builder.resources[host]
         unapproved = self._unapproved(resource, virtual_host, approved)
         logins = self._logins(resource, virtual_host)
-        is_login_lost = bool(logins.lost) and logins.token not in approved
+        is_lost = bool(logins.lost) and logins.token not in approved
         builder.resources[host] = replace(
             resource,
             shared=self._shared(resource, virtual_host, approved),
-            proxy=logins.added_to(
-                self._proxy_entry(resource, unapproved), is_login_lost=is_login_lost
-            ),
+            proxy=logins.added_to(self._proxy_entry(resource, unapproved), is_lost=is_lost),
         )
         # The register makes the entry of a withheld host from this, so it must have the proxy too.
         if withheld := builder.withheld.get(host):
@@ -301,7 +308,7 @@ class SharedHostGuard:
         self._block(builder, unapproved, is_reported=is_reported)
         if self._only_stays(host, virtual_host) and self._blocks(logins, unapproved):
             self._without_login.add(host)
-        if is_login_lost and host in self._without_login and self._can_block:
+        if is_lost and host in self._without_login and self._can_block:
             self._withhold(builder, resource)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:

@@ -1,0 +1,66 @@
+"""Recognises the routes that a filter stood in front of, even if they have changed since.
+
+A route has three *marks*, for its host, its object and its path. The register remembers each path
+with the filter, and the objects and hosts whose routes all have it. The filter has left once only
+routes without it have such a mark. So pic notices that even if the route is renamed, returns or
+moves, and an owner can still add an open path beside a filter.
+"""
+
+from collections.abc import Collection, Iterable
+
+from pic.model.notices import digest_of
+from pic.planning.hosts.proxies.routes import ProxyRoute
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, mark_of
+
+HOST_MARK = "*"
+
+
+class RouteMarks:
+    """The routes that a proxy serves at one host, with their marks and their filters.
+
+    Several methods take `covered`: the routes that have the filter in question.
+
+    Attributes:
+        filters: Those of each route. A route without a backend is left out, because it only
+            redirects, or only opts in.
+    """
+
+    def __init__(self, virtual_host: VirtualHost, owners: Collection[str]) -> None:
+        routes = [it for served in virtual_host.served for it in served.routes if it.rule.backends]
+        self.filters: dict[ProxyRoute, list[RouteFilter]] = {route: [] for route in routes}
+        for found in virtual_host.filters:
+            if found.route in self.filters:
+                self.filters[found.route].append(found)
+        self._marks = {route: _marks(route, virtual_host.host) for route in routes}
+        self._owners = owners
+
+    def of(self, routes: Iterable[ProxyRoute]) -> set[str]:
+        """Return all marks of some routes."""
+        return {mark for route in routes for mark in self._marks[route]}
+
+    def of_others(self, covered: Collection[ProxyRoute]) -> set[str]:
+        """Return the marks of the routes that lack a filter."""
+        return self.of(route for route in self._marks if route not in covered)
+
+    def left(self, before: Iterable[str], covered: Collection[ProxyRoute]) -> list[ProxyRoute]:
+        """Return the routes that a filter has left, given the marks that it had `before`."""
+        vacated = set(before) - self.of(covered)
+        return [route for route, marks in self._marks.items() if not vacated.isdisjoint(marks)]
+
+    def to_remember(self, covered: Collection[ProxyRoute]) -> list[str]:
+        """Return the marks that the register keeps for a filter, those of paths last."""
+        exclusive = self.of(covered) - self.of_others(covered)
+        # Only an owner's filter counts beside an open route, or a guest could get the host blocked.
+        of_owners = (route for route in covered if route.about.namespace in self._owners)
+        paths = {mark for route in of_owners for mark in _path_marks(route)}
+        return [*sorted(exclusive - paths), *sorted(paths)]
+
+
+def _marks(route: ProxyRoute, host: str) -> set[str]:
+    """Return the marks of a route. A wildcard route or a default backend has none for the host."""
+    marks = {mark_of(route.about), *_path_marks(route)}
+    return marks | {HOST_MARK} if route.host == host else marks
+
+
+def _path_marks(route: ProxyRoute) -> set[str]:
+    return {digest_of(it)[:8] for it in route.shown}
