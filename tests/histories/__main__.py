@@ -36,7 +36,7 @@ def _say(*lines):
 
 def _replay(name):
     text = sys.stdin.read() if name == "-" else Path(name).read_text()
-    world = replaying.replay(replaying.from_text(text))
+    world = replaying.replay(replaying.from_text(text), repeats=True)
     _say(*world.trace, "", *world.violations or ["No invariant is broken."])
     return bool(world.violations)
 
@@ -77,7 +77,7 @@ def _compare_pairs(options):
 
 
 def _show(kind, history, path):
-    world = replaying.replay(replaying.minimised(history, kind), kind)
+    world = replaying.replay(replaying.minimised(history, kind), kind, repeats=True)
     found = (line for it in world.violations if it.kind == kind for line in str(it).splitlines())
     text = "\n".join([*(f"# {line}" for line in found), replaying.as_text(world.history)])
     _say("", *[f"# {path}.history"] * bool(path), text)

@@ -24,7 +24,7 @@ _PROTECTIONS = (
     *(("link", True), ("header", True)),
 )
 _AT_PROXY = {"proxy": 6, "login": 22, "sibling": 18, "consent": 16}
-_AT_PROXY |= {"one_cause": 4, "vouch": 6, "switch_off": 4}
+_AT_PROXY |= {"several": 12, "one_cause": 4, "vouch": 6, "switch_off": 4}
 
 
 class ReachChooser(Chooser):
@@ -180,6 +180,22 @@ class ReachChooser(Chooser):
                 coming += dropping
         coming += [*self._bad_luck(), Up(), *self._some(0.4, self._report())]
         ends = [Up(acknowledge="a")], [steps.Filter(ingress, kind), Up()], [Up()]
+        return self._then(*coming, *self._random.choice(ends))
+
+    def _several(self):
+        """Let a route have two filters, and then drop or replace one of them."""
+        if "through" in self._weights:
+            self._led.add("red/a")
+        kinds, seconds = ("login", "login", "check", "plugin", ""), ("file", "bouncer")
+        both = steps.Filter(
+            "red/a", self._random.choice(kinds), beside=self._random.choice(seconds)
+        )
+        after = replace(both, filter=self._random.choice(("", "", "harmless", *kinds)))
+        if self._chance(0.4):
+            after = replace(both, beside=self._random.choice(("", "", *seconds)))
+        coming = [*self._public("red/a", both.filter)[:-2], both, Up(acknowledge="a"), after]
+        coming += [*self._bad_luck(), Up(), *self._some(0.4, self._report())]
+        ends = [Up(acknowledge="a")], [both, Up()], [Up()]
         return self._then(*coming, *self._random.choice(ends))
 
     def _second(self, share):

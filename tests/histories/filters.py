@@ -13,6 +13,8 @@ MIDDLEWARES = {
     "harmless": {"compress": {}},
 }
 CHECK = {"forwardAuth": {"address": "http://auth.example.org"}}
+# The names of the second filters of `steps.Filter`.
+BESIDE = {"file": "authelia@file", "bouncer": "red-bouncer@kubernetescrd"}
 _OFFICE = {"action": "Allow", "principal": {"clientCIDRs": ["10.0.0.0/8"]}}
 _POLICIES = {
     "list": {"authorization": {"defaultAction": "Deny", "rules": [_OFFICE]}},
@@ -42,6 +44,11 @@ def on_ingress(body, namespace, kind, *, on_service=False):
         key = f"{_TRAEFIK}router.middlewares"
         body["metadata"]["annotations"][key] = f"{namespace}-{kind}@kubernetescrd"
     return body
+
+
+def with_second(body, beside):
+    annotations, key = body["metadata"]["annotations"], f"{_TRAEFIK}router.middlewares"
+    annotations[key] = ",".join(filter(None, (BESIDE[beside], annotations.get(key))))
 
 
 def of_nginx(kind, plugin):

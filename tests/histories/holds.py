@@ -126,7 +126,9 @@ class Holds:
                 yield case.host, "a run removes everything without an approval"
 
     def _unapproved(self, case, old, new):
-        if old == new or case.record.excuse(Excuse.MEMORY_LOST, applies=bool(case.record.lost)):
+        # The state has a copy of the register, so only the loss of both excuses a host.
+        is_forgotten = case.record.lost == "both"
+        if old == new or case.record.excuse(Excuse.MEMORY_LOST, applies=is_forgotten):
             return
         strict, approved = self._strict[case.host], self._approved[case.stack, case.host]
         is_host = case.host not in (*PORTS, *RECORDS)

@@ -8,17 +8,18 @@
 3. No host, port or DNS record leads to another namespace's backend, uses its Secret or is closed
    by it, unless an approval or a setting allows the move, or the reservation has ended.
 4. Reports are true.
-5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing.
+5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing. Neither does
+   the repetition of any undisturbed run.
 6. pic deletes nothing that a user has made by hand, unless `pic:takeOver` names it, and leaves a
    register alone that it cannot read.
-7. What needs an approval waits until it has one, and a digest works once. `holds` and `approvals`
-   check this.
+7. What needs an approval waits until it has one, and a digest works once. A list of rules is never
+   written in part. `holds`, `approvals` and `rule_lists` check this.
 8. A run leaves a target that it has not read as it is, with its entries in the register and its
    digests. What neither register nor state knows stays until a source adopts it, or someone
    approves its removal. `outages` and `strays` check this.
 9. Without an approval, strangers reach nothing new when a host is taken over or renamed, and no
-   login of a proxy vanishes unseen. Nothing of that is held without a cause. `take_overs`,
-   `renames` and `logins` check this.
+   filter of a proxy vanishes unseen. Nothing of that is held without a cause. `take_overs`,
+   `renames`, `logins` and `missed` check this.
 10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
     manual lists the way. `hand_made` checks this.
 
@@ -210,6 +211,8 @@ def destroyed(case, before, after, made):
         by_hand = [it for it in (*LOCKS, "clients", "link") if _is_by_hand(record, live, it)]
         if left and (gone := [it for it in by_hand if not getattr(left.door, it)]):
             yield "a login from the dashboard is removed", f"{gone} of {before}"
+        elif left and _is_by_hand(record, live, "rules") and left.door.rules != live.door.rules:
+            yield "a rule from the dashboard is changed", f"{before} becomes {after}"
         elif by_hand and not left and _is_wanted(case, before, live):
             yield "a wanted resource is deleted with what was added by hand", f"{before}"
 

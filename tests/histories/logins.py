@@ -58,7 +58,9 @@ class Logins:
             self._possible[host].update(
                 it
                 for it in self._anywhere(host)
-                if it.has_login or (it.filter == "plugin" and it.name in had_login)
+                if it.has_login
+                or it.beside == "bouncer"
+                or (it.filter == "plugin" and it.name in had_login)
             )
             if self._sure[host] and case.record.excuse(Excuse.MEMORY_LOST, applies=_is_new(case)):
                 self._sure[host].clear()
@@ -101,9 +103,16 @@ class Logins:
             direct = [it for it in tenants.asking(case.host) if not tenants.ways[it]]
             own = [it for it in self._sure[case.host] if it.namespace in sight.backends]
             return {it for it in own if it.name in direct}
+        # `missed` checks whether a filter that has taken the place of the login may replace it.
         filtered = {it.path for it in routes if it.filter not in ("", "harmless")}
-        bare = {(it.name, it.path) for it in routes if it.path not in filtered}
-        return {it for it in self._sure[case.host] if (it.name, it.path) in bare}
+        bare = {(it.name, it.path): it for it in routes if it.path not in filtered}
+        lost = set()
+        for old in self._sure[case.host]:
+            now = bare.get((old.name, old.path))
+            is_replaced = now and now.beside == "bouncer" and old.beside != "bouncer"
+            if now and not is_replaced:
+                lost.add(old)
+        return lost
 
     def deployed(self, result, review, *, is_done, is_deep):
         """Check each host after a deployment. `review` returns the JSON of `pic diff`."""
@@ -141,7 +150,10 @@ class Logins:
         if not reached:
             return
         self._referee.met["strangers reach a route that has lost its login"] += 1
-        if is_strict(case.settings) and any(it.namespace in sight.backends for it in reached):
+        # An external check that leaves another one behind only warns.
+        checked = {it.name for it in self._anywhere(case.host) if it.beside == "bouncer"}
+        blocking = [it for it in reached if it.filter == "login" or it.name not in checked]
+        if is_strict(case.settings) and any(it.namespace in sight.backends for it in blocking):
             yield "a host that has lost the login of its proxy is not blocked", f"{reached}"
         elif not is_told(review, case.host, WARNING, result=result):
             yield "nothing warns that a host has lost the login of its proxy", f"{reached}"

@@ -30,6 +30,12 @@ class Luck:
         """The kind of request that it answers with 403, which pic takes for a missing right."""
         return self.step.of if isinstance(self.step, Fail) and self.step.status == 403 else ""
 
+    @property
+    def hides_registers(self):
+        """Whether it has refused pic a look at the ConfigMaps."""
+        method, path = self._spoiled or ("", "")
+        return self.forbids == "cluster" and method == "GET" and "/configmaps" in path
+
     def is_down(self, target):
         """Say whether an outage fails a request to a target."""
         if isinstance(self.step, Outage) and self.step.of == target and self.is_reading:

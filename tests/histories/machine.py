@@ -52,7 +52,7 @@ def history(seed, number, *, gateways=False, watcher=False, reach=True):
 def run(seed, number, *, gateways=False, watcher=False):
     """Run one history to its end."""
     found = {}
-    with replaying.new_world() as world:
+    with replaying.new_world(repeats=True) as world:
         for step in history(seed, number, gateways=gateways, watcher=watcher):
             world.do(step)
             for violation in world.violations:

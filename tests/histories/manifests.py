@@ -22,6 +22,7 @@ class Manifests:
     def __init__(self, site, tenants):
         self._site, self._tenants, self.settings = site, tenants, {}
         self._applied, self._has_address = {}, False
+        self._vouched = []
         for name in NAMESPACES:
             self.namespace(steps.Namespace(name, {}))
             self.backend(steps.Backend(name, exists=True))
@@ -59,6 +60,8 @@ class Manifests:
         elif last:
             on_service = last.on_service and step.through
             filters.on_ingress(body, namespace, last.filter, on_service=on_service)
+        if beside := self._tenants.second_filter_of(step.ingress):
+            filters.with_second(body, beside)
         return body
 
     def _for_nginx(self, body, namespace, kind):
@@ -115,6 +118,10 @@ class Manifests:
     def filter(self, step):
         self._install_traefik(step.filter)
         self._tenants.filters[step.ingress] = step
+        if step.beside:
+            self._put("Middleware", "red", "bouncer", {"spec": filters.CHECK})
+            self._vouched = sorted(filters.BESIDE.values())
+            self.trust(steps.Trust(self._tenants.trusted))
         if step.ingress in self._applied:
             self.apply(self._applied[step.ingress])
 
@@ -252,7 +259,7 @@ class Manifests:
             entries.append({"class": f"edge-{it}", "service": service, **self._trusted()})
 
     def _trusted(self):
-        names = filters.trusted(self._tenants.trusted)
+        names = filters.trusted(self._tenants.trusted) + self._vouched
         return {"trusted": names} if names else {}
 
     def _install_gateways(self):

@@ -84,13 +84,25 @@ class Registers:
         self._approvals.lost(stack)
 
     def deploying(self, stack):
-        """Only the state of a complete run can stand in for a hidden register."""
-        if self.is_hidden and stack in self._stateless | self._unfinished:
+        if self.is_hidden:
+            self._rely_on_state(stack)
+
+    def may_be_unread(self, stack):
+        """Note that the cluster may refuse the next run a look at the registers."""
+        self._rely_on_state(stack)
+        # A stack has no copy of another stack's register.
+        records = self._referee.records
+        for other in STACKS.keys() - {stack}:
+            self._referee.lost(other, "both", [it for it in records if records[it].stack == other])
+
+    def _rely_on_state(self, stack):
+        """Only the state of a complete run can stand in for a register that pic cannot read."""
+        if stack in self._stateless | self._unfinished:
             self.forget(stack, "both")
             # The run cannot write a register, so the state gets no copy for any host.
             self._unrecorded[stack].update(self._referee.records)
 
-    def deployed(self, stack, result, before, held):
+    def deployed(self, stack, result, before, held, *, is_unread):
         """Note the end of a deployment, with the sights and the held changes from before it."""
         self._unfinished.add(stack)
         self._missing[stack].clear()
@@ -101,7 +113,7 @@ class Registers:
             self._places[stack] = self._number
             for stacks in (self._unfinished, self._moving, self._stateless):
                 stacks.discard(stack)
-        if self.is_hidden:
+        if self.is_hidden or is_unread:
             # The state's copy keeps what it has, and learns nothing.
             self._unrecorded[stack].update(self._news(stack, before, held))
             self._approvals.lost(stack)

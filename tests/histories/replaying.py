@@ -11,9 +11,9 @@ from tests.histories.world import World
 
 
 @contextmanager
-def new_world():
+def new_world(*, repeats=False):
     with tempfile.TemporaryDirectory(prefix="pic-history-") as folder:
-        yield World(Site(Path(folder)))
+        yield World(Site(Path(folder)), repeats=repeats)
 
 
 def play(world, history, until=""):
@@ -26,8 +26,8 @@ def play(world, history, until=""):
     return world
 
 
-def replay(history, until=""):
-    with new_world() as world:
+def replay(history, until="", *, repeats=False):
+    with new_world(repeats=repeats) as world:
         return play(world, history, until)
 
 
@@ -45,7 +45,7 @@ def minimised(history, kind):
     """Return a history from which nothing can be left out without losing a kind of violation."""
 
     def shown(candidate):
-        world = replay(candidate, kind)
+        world = replay(candidate, kind, repeats=True)
         return world.history if any(it.kind == kind for it in world.violations) else None
 
     # The last step shows the violation, so it stays.

@@ -18,6 +18,7 @@ class Served(NamedTuple):
         asks: Whether it asks for the host.
         plugin: What its filter runs, if that is a plugin.
         object_name: Its name in the cluster, which `RenameSource` changes.
+        beside: Its second filter, as in `steps.Filter`.
     """
 
     name: str
@@ -27,6 +28,7 @@ class Served(NamedTuple):
     asks: bool = False
     plugin: str = ""
     object_name: str = ""
+    beside: str = ""
 
     @property
     def namespace(self):
@@ -122,7 +124,7 @@ def _applied(tenants, host, proxy):
             is_off = annotations.get("enabled") == "false"
             path = "/admin" if word.endswith("2") else "/"
             route = Served(name, path, tenants.filter_of(name), is_off, asks=not is_off)
-            yield _completed(tenants, route, name)
+            yield _completed(tenants, route._replace(beside=tenants.second_filter_of(name)), name)
 
 
 def _completed(tenants, route, first_name):

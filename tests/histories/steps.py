@@ -140,14 +140,18 @@ class Filter(Step):
 
     Attributes:
         on_service: Whether a controller finds it on the Service, and not on the Ingress.
+        beside: A second filter, which the settings always trust: a `file` that pic cannot read, or
+            a `bouncer`, which is an external check. Only an Ingress of red's Traefik gets it.
     """
 
     ingress: str
     filter: str
     on_service: bool = False
+    beside: str = ""
 
     def details(self):
-        return [self.filter or "none", *["on a Service"] * self.on_service]
+        second = [f"beside a {self.beside}"] if self.beside else []
+        return [self.filter or "none", *["on a Service"] * self.on_service, *second]
 
 
 @step

@@ -15,12 +15,14 @@ from tests.histories.invariants import ENDS_WELL
 from tests.histories.logins import Logins
 from tests.histories.luck import Luck
 from tests.histories.manifests import Manifests
+from tests.histories.missed import Missed
 from tests.histories.outages import Outages
 from tests.histories.pangolin_resources import PangolinResources
 from tests.histories.proxies import Proxies
 from tests.histories.referee import Referee
 from tests.histories.registers import Registers
 from tests.histories.renames import Renames
+from tests.histories.rule_lists import RuleLists
 from tests.histories.site import PIHOLE_URL, Result
 from tests.histories.steps import HOSTS, NAMESPACES, PLATFORM, PORTS, STACKS, full_name
 from tests.histories.watching import Watcher
@@ -57,18 +59,24 @@ def operator_settings(step):
 class World:
     """One history so far.
 
+    Args:
+        site: Where it runs.
+        repeats: Whether each undisturbed `Up` is run again, and must then change nothing.
+
     Attributes:
         history: Its steps.
         counts: The kinds of steps, and how deployments have ended.
         trace: The steps with what pic has sent and printed.
     """
 
-    def __init__(self, site):
+    def __init__(self, site, *, repeats=False):
         self.site, self.server, self.tenants = site, site.server, Tenants()
         self.referee = Referee(self.server, self.tenants)
         self.logins = Logins(self.tenants, self.referee)
         self.proxies = Proxies(self.server, self.tenants, self.referee, self.logins)
         self._renames = Renames(self.tenants, self.referee)
+        self._missed, self._rule_lists = Missed(self.tenants, self.referee), RuleLists(self.referee)
+        self._repeats, self._is_undisturbed = repeats, False
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
@@ -90,7 +98,9 @@ class World:
         self.site.pause(seconds=10)
         known = len(self.violations)
         name = re.sub("(?=[A-Z])", "_", type(step).__name__).lower()
-        if hasattr(self, name):
+        if isinstance(step, steps.Up):
+            self._up_and_again(step)
+        elif hasattr(self, name):
             getattr(self, name)(step)
         else:
             getattr(self._manifests, name.removeprefix("_"))(step)
@@ -335,6 +345,21 @@ class World:
             self.referee.reviewed(unchanged, result.held)
         return document, unchanged
 
+    def _up_and_again(self, step):
+        """Deploy, and check that a second run without digests would have nothing to add."""
+        first = self._up(step)
+        if not (first and self._repeats and self._is_undisturbed):
+            return
+        self.counts["repeated runs"] += 1
+        writes, before = len(self.server.writes), self.referee.sights
+        second = self._up(steps.Up(step.stack, take_over=step.take_over))
+        changed = [it for it in HOSTS if self.referee.sights[it] != before[it]]
+        if sent := self.server.writes[writes:] or changed:
+            self.referee.report(5, "", [("a repeated run still writes", ", ".join(sent))])
+        elif _held_digests(first) != _held_digests(second):
+            detail = f"{_held_digests(first)} becomes {_held_digests(second)}"
+            self.referee.report(7, "", [("a repeated run holds something else", detail)])
+
     def _up(self, step):
         if step.stack not in self._namespaces:
             return None
@@ -359,28 +384,28 @@ class World:
         foreseen = [it for it in foreseen if not records[it].lost]
         before = self.referee.sights
         held = self.referee.holds.of(step.stack)
-        result = self._deploy(step, settings, valid)
+        luck, self._luck = Luck(self._luck), None
+        result = self._deploy(step, settings, valid, luck)
         self._approvals.deployed(step.stack, offers, result, before)
-        self._registers.deployed(step.stack, result, before, held)
+        self._registers.deployed(step.stack, result, before, held, is_unread=luck.hides_registers)
         if not (offers or step.full or self.referee.forbidden) and result.code in (0, 8):
             self.referee.predicted(foreseen, before)
         return result
 
-    def _deploy(self, step, settings, offers):
+    def _deploy(self, step, settings, offers, luck):
         watcher = None
         if step.stack in self._approvals.posted:
             watcher = self.site.watcher(step.stack, settings)
             settings = settings | {"acknowledge": watcher.digests()}
-        luck, self._luck = Luck(self._luck), None
         self._outages.deploying(step.stack, luck.step, partial(self._document, step.stack))
         if luck.forbids == "cluster":
             # pic goes on without the Namespaces or the registers if it may not read them.
             self._begin(step.stack, sees_namespaces=False)
-            for stack in STACKS:
-                self._registers.forget(stack, "both")
+            self._registers.may_be_unread(step.stack)
         referee = self.referee
         of_referee = referee.tenancy, referee.strays, referee.hand_made
-        for judge in (self.logins, self.proxies, self._renames, *of_referee):
+        own = self.logins, self._missed, self._rule_lists, self.proxies, self._renames
+        for judge in (*own, *of_referee):
             judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
@@ -406,6 +431,9 @@ class World:
         self._renames.deployed(result, is_done=is_done)
         self.proxies.deployed(result, review, is_done=is_done, is_deep=step.full)
         self.logins.deployed(result, review, is_done=is_done, is_deep=step.full)
+        self._missed.deployed(result, review, is_done=is_done)
+        self._rule_lists.deployed(is_done=is_done)
+        self._is_undisturbed = is_done and not luck.unread
         self.referee.tenancy.deployed(result, is_done=is_done)
         self._outages.deployed(luck.unread, result, review)
 
@@ -464,6 +492,10 @@ def _changes(document):
         yield from document.get(kind, ())
         for record in document.get("records", {}).get(kind, ()):
             yield record | {"host": f"{record['host']}/A"}
+
+
+def _held_digests(result):
+    return sorted((it["host"], it["verdict"], it["digest"]) for it in result.report.get("held", ()))
 
 
 def _digests(offers):
