@@ -63,11 +63,8 @@ class ProxyLogins:
     @property
     def token(self) -> str:
         """A hash of the routes in `lost`, their paths and their missed filters, for an approval."""
-        missed = {it.name for it in self.filters.missed}
-        # Release 0.4 named no filter in the digest of a route that has lost its last login.
-        if self.opened:
-            missed.difference_update(self.before.logins)
-        return digest_of(*(it.shown for it in by_object(self.lost)), *sorted(missed))
+        routes = (it.shown for it in by_object(self.lost))
+        return digest_of(*routes, *sorted(it.name for it in self.filters.missed))
 
     def change(self, host: HostSubject) -> GuardedChange:
         """Return the change by which strangers reach the routes that have lost a filter."""

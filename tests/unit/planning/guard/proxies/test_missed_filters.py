@@ -104,8 +104,11 @@ def test_a_harmless_filter_and_one_behind_a_login_of_pangolin_are_not_missed(sta
     assert (stack.up(), LOST in stack.notices()) == (0, False)
 
 
-def test_the_approval_of_one_loss_does_not_cover_another(stack):
-    change(stack, [FILE, "crowdsec"], ["crowdsec"])
+@pytest.mark.parametrize("second", ["crowdsec", "check", "door"])
+def test_the_approval_of_one_loss_does_not_cover_another(stack, second):
+    stack.settings["foreignProtection"] = "warn"
+    change(stack, [FILE, second], [second])
+    stack.up()
     digest = stack.notices()[LOST].split()[-1]
     stack.exposed()
 
