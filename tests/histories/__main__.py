@@ -58,7 +58,8 @@ def _search(options):
     _say("", "Exceptions:", *(f"{tally.excused[it]:8} {it}" for it in Excuse))
     _say("", f"{tally.histories} histories with seed {options.seed}; kinds of violation:")
     for kind, numbers in sorted(tally.numbers.items()):
-        _say(f"{len(numbers):8} {kind} (first in history {min(numbers)})")
+        listed = ", ".join(map(str, sorted(numbers)))
+        _say(f"{len(numbers):8} {kind} (histories {listed})")
     if not tally.found:
         _say("none")
     for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):

@@ -140,9 +140,16 @@ def _moves(held, document):
 
 
 def _verdicts(held):
-    """Return what a held change asks to approve. A take-over has all its causes in one."""
-    is_also_shared = held["verdict"] == "weakened" and _SHARING.search(held.get("reason", ""))
-    return [held["verdict"], "shared"] if is_also_shared else [held["verdict"]]
+    """Return what a held change asks to approve.
+
+    A take-over has all its causes in one, and so has the removal of a host that turns private.
+    """
+    verdict, reason = held["verdict"], held.get("reason", "")
+    if verdict == "weakened" and _SHARING.search(reason):
+        return [verdict, "shared"]
+    if verdict == "removed" and "would change their backend" in reason:
+        return [verdict, "retargeted"]
+    return [verdict]
 
 
 def _in_warning(notice):

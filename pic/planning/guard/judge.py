@@ -108,7 +108,9 @@ class _Guard:
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
-        unmoved = host_verdicts, record_verdicts, examined = self._verdicts()
+        # The owner of such a host still asks for it, so it must never count as removed.
+        offered = set(self._desired.approved_moves)
+        first = host_verdicts, record_verdicts, examined = self._verdicts(offered)
         # `offers` has the warnings about routes that a proxy exposes already.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
         approved = self._approvals.of_held(examined.changes) + self._approvals.of_warnings(warnings)
@@ -120,8 +122,9 @@ class _Guard:
         while True:
             # A subject that its owner has given up counts as removed until its move is approved.
             # An approved move is no removal, so it must not count against the other removals.
-            moved = ids_of(it for it in approved if it.is_given_up)
-            host_verdicts, record_verdicts, examined = self._verdicts(moved) if moved else unmoved
+            moved = offered | ids_of(it for it in approved if it.is_given_up)
+            verdicts = first if moved == offered else self._verdicts(moved)
+            host_verdicts, record_verdicts, examined = verdicts
             approved_digests = set(map(self._digests.of, approved))
             held = [it for it in examined.changes if self._digests.of(it) not in approved_digests]
             # A change that this run would not declare stays held, and its digest stays unused. That

@@ -19,6 +19,7 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.secrets import Stamp
+from pic.model.widening import restrict
 from pic.planning.desired import Desired
 from pic.planning.hosts import effective_access, protections, stack_conflicts
 from pic.planning.ownership import conflicts, markers, moves
@@ -158,14 +159,18 @@ class HostSubject:
         for_digest = _for_digest(old, entry.declared), _for_digest(new, planned.spec.policy)
         source = planned.owners[0].about.title
         reason = f"{source} asks for the host from another namespace"
+        before, after = self.approved, effective_access.after(planned, self.current)
         # Behind a Gateway, the owners are the tenants, and not the namespace of the object.
         if moves.changes_owners(entry, planned):
             old = _with_stack(entry.owners_in_words, self.stack)
             if planned.tenants:
                 new = " and ".join(planned.tenants)
                 reason = f"the routes of {new} ask for the host through {source}"
-        after = protections.shown(effective_access.after(planned, self.current))
-        difference = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
+        elif self.live:
+            # The owners' block or first login is deployed during the hold. The move is measured
+            # from there, so that the next run finds the same digest.
+            before = restrict(before, after)
+        difference = f"{old} ({protections.shown(before)})", f"{new} ({protections.shown(after)})"
         return GuardedChange(Verdict.MOVED, self, difference, reason, difference_0_2=for_digest)
 
     def foreign_secrets(self) -> dict[Part, str]:

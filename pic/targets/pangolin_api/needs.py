@@ -140,4 +140,8 @@ def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -
     ):
         return True
     existing = {live.host for live in snapshot.live if live.pangolin_id}
-    return any(it.host not in existing and not it.port for it in plan.resources)
+    if any(it.host not in existing and not it.port for it in plan.resources):
+        return True
+    # A new host that waits must show its conflict now, and not only once its hold is approved.
+    # `asked` has the hosts with a held change. The name of a port, such as tcp:53, has a colon.
+    return any(host not in existing and ":" not in host for host in plan.asked)

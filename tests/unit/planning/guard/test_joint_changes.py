@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.histories import dashboard
 from tests.support.gateway_stack import HOST, PROXY, printed_digests, stack_with_gateway
 from tests.support.wording import says
 
@@ -102,6 +103,41 @@ def test_each_digest_of_a_held_move_and_its_filter_stays_valid_alone(stack):
     for digest in digests:
         assert (stack.up(acknowledge=digest).code, stack.backends) == (8, [])
     assert [it["digest"] for it in stack.held()] == digests
+
+
+@pytest.mark.parametrize("closing", [{"block_access": "true"}, {"sso": "true"}])
+def test_the_digest_of_a_move_outlasts_the_closing_that_comes_with_it(stack, closing):
+    stack.route(**closing)
+    stack.site.delete("Ingress", "red", "a")
+
+    [digest] = printed_digests(stack.up())
+
+    assert not stack.gets_in()
+    assert (stack.up(acknowledge=digest).code, stack.backends) == (0, [PROXY])
+
+
+def test_an_offered_move_takes_the_password_from_the_dashboard_along(stack):
+    stack.edit("password", value=True)
+    stack.up(full=True)
+    stack.ingress("blue")
+
+    [digest] = printed_digests(stack.up())
+
+    assert stack.up(acknowledge=digest).code == 0
+    assert (stack.backends, stack.live.door.password) == (["web.blue.svc.cluster.local"], "hand")
+
+
+def test_no_digest_is_offered_for_a_new_host_whose_name_a_private_resource_has(stack):
+    stack.site.delete("Ingress", "red", "a")
+    stack.up()
+    stack.site.pause(days=2)
+    dashboard.create(stack.server, "a", {}, private=True, targets=())
+    to_route(stack, "red", keeps_ingress=True)
+
+    run = stack.up()
+
+    assert (run.code, printed_digests(run)) == (0, [])
+    assert "private resource" in run.warnings(HOST, "HostConflict")[0]
 
 
 def test_a_watcher_takes_both_digests_of_an_offer(stack):
