@@ -83,6 +83,14 @@ def test_a_kept_list_that_skips_the_requested_login_blocks_the_host(stack, way_o
         assert (stack.up().code, stack.gets_in()) == (0, True)
 
 
+def test_a_held_login_that_everyone_skips_is_not_called_a_protection(stack):
+    stack.route(rules=text(EVERYONE), sso="true")
+    stack.up()
+    stack.route(rules=text(EVERYONE))
+
+    assert "a rule skips its login" in stack.up().out
+
+
 def test_such_a_list_also_blocks_a_host_that_is_kept_for_an_error(stack):
     stack.route(rules=text(EVERYONE))
     stack.up()

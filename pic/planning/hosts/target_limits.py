@@ -9,7 +9,7 @@ from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Plan, Resource
-from pic.model.policy import is_evadable, reached
+from pic.model.policy import AccessLevel, is_evadable, reached
 from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
@@ -53,6 +53,11 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     skipped_login_notices = list(_skipped_login_notices(plan.resources, desired))
     notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped_login_notices)
     hosts_with_skipped_login = {it.host for it in skipped_login_notices}
+    # pic's own rules get no warning, but may let everyone past the login too.
+    held_hosts = {it.host for it in plan.held}
+    for resource in (it for it in plan.resources if it.host in held_hosts):
+        if resource.policy.has_login and resource.policy.level is AccessLevel.PUBLIC:
+            hosts_with_skipped_login.add(resource.host)
     held = (
         replace(it, meanwhile="stays as it is, and a rule skips its login")
         if it.host in hosts_with_skipped_login and it.verdict is Verdict.WEAKENED

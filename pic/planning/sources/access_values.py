@@ -120,9 +120,13 @@ def _rule(number: int, item: object) -> AccessRule:
         action, match, value = words
     except ValueError:
         shown = " ".join(words)[:_MOST_SHOWN]
+        hint = ""
+        # A comma separates rules, so the rest of a value such as POST,PUT ends up here.
+        if number > 1 and len(words) == 1:
+            hint = ". If a value has commas, give each rule a line that begins with '- '"
         raise UnusableError(
             f"a list of rules. Rule {number}, {shown!r}, is not three words (an action, what to"
-            " match, and a value)"
+            f" match, and a value){hint}"
         ) from None
     return _checked(number, action.lower(), match.lower().replace("_", "-"), value)
 

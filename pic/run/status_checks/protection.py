@@ -219,7 +219,7 @@ def _advice(host: HostUnderCheck) -> str:
     if host.live.policy.shared:
         return _DETACH
     if host.notices_with(Reason.HELD):
-        return "That lasts until you approve its held change"
+        return "That lasts until you approve or undo its held change"
     return "Correct what the warnings about its sources name" if host.planned else ""
 
 

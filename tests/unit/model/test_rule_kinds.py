@@ -129,3 +129,8 @@ def test_every_spelling_of_a_list_of_methods_is_one_rule():
 def test_a_method_that_would_match_nothing_is_refused(text):
     with pytest.raises(access_values.UnusableError, match="not a list of HTTP methods"):
         access_values.rules(text)
+
+
+def test_methods_in_a_list_on_one_line_get_a_hint():
+    with pytest.raises(access_values.UnusableError, match="give each rule a line"):
+        access_values.rules("deny method POST,PUT")
