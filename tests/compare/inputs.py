@@ -6,6 +6,7 @@ An input is a name with a function that returns the job, so that a small selecti
 import hashlib
 import json
 import tempfile
+from dataclasses import replace
 from functools import partial
 from itertools import cycle, islice
 from pathlib import Path
@@ -46,6 +47,8 @@ def every(seed, histories, base=ROOT):
     Each tree runs a history with its own harness, so they have only steps that `base` knows.
     """
     reach = (base / "tests/histories/choosing_reach.py").exists()
+    steps_of_base = base / "tests/histories/steps.py"
+    second_filters = steps_of_base.exists() and "beside: str" in steps_of_base.read_text()
     yield from _scenarios()
     for path in sorted(ROOT.glob("tests/cases/*.yaml")):
         yield f"cases/{path.stem}", partial(_case, path)
@@ -59,7 +62,8 @@ def every(seed, histories, base=ROOT):
         name = path.parent.relative_to(ROOT / "tests")
         yield str(name), partial(_released_stack, path.parent)
     for number in range(histories):
-        yield f"histories/{seed}-{number}", partial(_history, seed, number, reach=reach)
+        make = partial(_history, seed, number, reach=reach, second_filters=second_filters)
+        yield f"histories/{seed}-{number}", make
 
 
 def _scenarios():
@@ -195,9 +199,11 @@ def _released_stack(folder):
     return {"kind": "release", "folder": name, "content": content, "commands": commands}
 
 
-def _history(seed, number, *, reach):
+def _history(seed, number, *, reach, second_filters):
     gateways, watcher = number % 10 == 3, number % 20 == 7
     history = machine.history(seed, number, gateways=gateways, watcher=watcher, reach=reach)
+    if not second_filters:
+        history = [replace(it, beside="") if isinstance(it, steps.Filter) else it for it in history]
     views = islice(cycle(VIEWS), number % len(VIEWS), None)
     woven, host, deployments = [], "a", 0
     for step in history:
