@@ -239,8 +239,8 @@ def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
         return False
     for at, rule in enumerate(rules):
         # An exception lets nobody through if a `deny` before it fits all of its requests.
-        is_overruled = any(it.action == DENY and it.covers(rule) for it in rules[:at])
-        if rule.action != DENY and not is_overruled:
+        denials = (it for it in rules[:at] if it.action == DENY)
+        if rule.action != DENY and not any(it.covers(rule) for it in denials):
             return False
     return True
 

@@ -83,6 +83,17 @@ def test_a_kept_list_that_skips_the_requested_login_blocks_the_host(stack, way_o
         assert (stack.up().code, stack.gets_in()) == (0, True)
 
 
+def test_the_approved_end_of_a_block_does_not_open_a_host_with_such_a_list(stack):
+    stack.route(rules=text(EVERYONE), block_access="true")
+    stack.up()
+    stack.route(sso="true")
+    [digest] = [it["digest"] for it in stack.held() if it["stays"] == "access block"]
+
+    assert (stack.up(acknowledge=digest).code, stack.gets_in()) == (8, False)
+    assert stack.up(acknowledge=stack.held()[0]["digest"]).code == 0
+    assert stack.live.door == OPEN.but(sso=True)
+
+
 def test_a_held_login_that_everyone_skips_is_not_called_a_protection(stack):
     stack.route(rules=text(EVERYONE), sso="true")
     stack.up()

@@ -42,9 +42,12 @@ def block_unsafe(
             continue
         host = hosts.with_history(hosts.planned[name])
         requested = _requested(host, desired, is_kept=resource.held) if host else None
-        if host is None or requested is None or requested.policy.blocked or host.approved.blocked:
+        if host is None or requested is None:
             continue
         in_force = effective_access.after(resource, host.current)
+        # The host has a block of its own, unless this run ends that.
+        if in_force.blocked and (requested.policy.blocked or host.approved.blocked):
+            continue
         if requested.rule_conflict:
             builder.block(host, name, in_force)
         elif _skips_login(in_force, requested.policy):
