@@ -131,27 +131,30 @@ def _asks(policy: Policy) -> Prompt:
 
 
 def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
-    address = ip_address(visitor.ip)
     match match:
         case "CIDR":
-            fits = address in ip_network(value, strict=False)
+            return ip_address(visitor.ip) in ip_network(value, strict=False)
         case "IP":
-            fits = visitor.ip == value
+            return visitor.ip == value
         case "PATH":
-            fits = _glob(_resolved(path), _segments(value))
-        case "COUNTRY" | "COUNTRY_IS_NOT" | "ASN" if value in {"ALL", "AS0"}:
-            fits = match != "COUNTRY_IS_NOT" and not any(address in it for it in _PRIVATE)
-        case "COUNTRY" | "COUNTRY_IS_NOT":
-            fits = (value.upper() == visitor.country) == (match == "COUNTRY")
-        case "ASN":
-            fits = value.upper() == visitor.asn
-        case "REGION":
-            fits = value in visitor.regions
+            return _glob(_resolved(path), _segments(value))
         case "METHOD":
-            fits = visitor.method in (it.strip().upper() for it in value.split(","))
+            return visitor.method in (it.strip().upper() for it in value.split(","))
         case _:
-            fits = False
-    return fits
+            return _concerns_origin(match, value, visitor)
+
+
+def _concerns_origin(match: str, value: str, visitor: Visitor) -> bool:
+    match match:
+        case "COUNTRY" | "COUNTRY_IS_NOT" | "ASN" if value in {"ALL", "AS0"}:
+            is_private = any(ip_address(visitor.ip) in it for it in _PRIVATE)
+            return match != "COUNTRY_IS_NOT" and not is_private
+        case "COUNTRY" | "COUNTRY_IS_NOT":
+            return (value.upper() == visitor.country) == (match == "COUNTRY")
+        case "REGION":
+            return value in visitor.regions
+        case _:
+            return match == "ASN" and value.upper() == visitor.asn
 
 
 def _segments(path: str) -> list[str]:
