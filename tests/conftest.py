@@ -29,6 +29,8 @@ settings.load_profile("pic")
 HERE = Path(__file__).parent
 # Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.
 MEASURED = ("unit", "scenarios", "program")
+# The slow tests of these files take the same paths many times, and tracing slows them down.
+REPETITIVE = ("test_pic_releases", "test_guard_ordinary_month", "test_widening")
 # The engine's tests take longest, so several workers begin with them. The short ones come last and
 # fill the time of the workers that end early.
 FIRST, LAST = ("engine", "toolchain"), MEASURED
@@ -89,8 +91,11 @@ def pytest_collection_finish() -> None:
 
 def _is_measured(item: pytest.Item) -> bool:
     """Say whether a test counts for the coverage; generated examples would make it random."""
-    is_generated = is_hypothesis_test(getattr(item, "obj", None))
-    return _folder(item) in MEASURED and not is_generated
+    if is_hypothesis_test(getattr(item, "obj", None)):
+        return False
+    if item.get_closest_marker("slow") and item.path.name.startswith(REPETITIVE):
+        return False
+    return _folder(item) in MEASURED
 
 
 def _folder(item: pytest.Item) -> str:
