@@ -54,7 +54,7 @@ class Verdicts:
     ) -> None:
         self._request, self._desired = request, desired
         self._subjects, self._limits = subjects, request.memory.limits
-        self._moves = self._held_by_limit(self._moved(), self._limits.moves)
+        self._moves = self._held_by_limit(self._moved(), self._limits.moves, "maxMoves")
 
         # What its old owner no longer asks for is removed while its move waits for an approval.
         given_up = ids_of(it for it in self._moves if it.is_given_up)
@@ -70,11 +70,12 @@ class Verdicts:
             and not self._are_dropped_by_program()
         )
         self.unapproved_widenings: list[GuardedChange] = []
+        max_retargeted = self._limits.retargeted(subjects.count)
         self.changes = [
             *self._moves,
             *server_names.changes(request, subjects, ids_of(self._moves)),
             *self._widened(),
-            *self._held_by_limit(self._retargeted(), self._limits.retargeted(subjects.count)),
+            *self._held_by_limit(self._retargeted(), max_retargeted, "maxRetargeted"),
             *self._awaited_removals(),
             # A run that removes everything is refused as a whole, so it holds no single removal.
             *(() if self.nothing_survives else self._held_removals()),
@@ -193,22 +194,42 @@ class Verdicts:
         protected_count = sum(
             bool(widenings(it.policy, OPEN)) for it in hosts.entries if not it.gone
         )
-        held = self._held_by_limit(changes, self._limits.weakened(protected_count))
+        held = self._held_by_limit(changes, self._limits.weakened(protected_count), "maxWeakened")
         # The approval of a move also covers the host's access in the new namespace.
         held_or_approved = ids_of(held) | self._desired.approved_moves.keys()
         self.unapproved_widenings = [it for it in changes if it.subject.id not in held_or_approved]
         return held
 
-    def _held_by_limit(self, changes: Iterable[GuardedChange], limit: float) -> list[GuardedChange]:
+    def _held_by_limit(
+        self, changes: Iterable[GuardedChange], limit: float, setting: str
+    ) -> list[GuardedChange]:
         """Return the changes to hold, which are all of them if there are more than `limit`.
 
         Within the limit, a change is held only if it always needs an approval (`ignores_limit`), or
-        if an earlier run has held it (`is_marked`).
+        if an earlier run has held it (`is_marked`). `setting` is the name of the limit.
         """
-        listed, memory = list(changes), self._request.memory
+        listed = list(changes)
         if len(listed) > limit:
             return listed
-        return [it for it in listed if it.ignores_limit or hold_marks.is_marked(it, memory)]
+        held = []
+        for change in listed:
+            if change.ignores_limit:
+                held.append(change)
+            elif hold_marks.is_marked(change, self._request.memory):
+                reason = self._still_held(change, f"the limit ({wording.setting(setting)})")
+                # The usual reason for a new backend is only that the run exceeds the limit.
+                if change.verdict is not Verdict.RETARGETED:
+                    reason = f"{change.reason}. Besides, {reason}"
+                held.append(replace(change, reason=reason))
+        return held
+
+    def _still_held(self, change: GuardedChange, limit: str) -> str:
+        """Return the reason for a change that is held only because an earlier run has held it."""
+        waiting = "waiting will not release it"
+        # A name that its owner has given up is free for any namespace once its reservation ends.
+        if change.is_given_up:
+            waiting += f" before the reservation ends ({wording.setting('moveAfter')})"
+        return f"this was part of an earlier change that exceeded {limit}, and {waiting}"
 
     def _retargeted(self) -> Iterator[GuardedChange]:
         """Yield a change for each subject that would lose a backend, a site or its address."""
@@ -273,19 +294,23 @@ class Verdicts:
         over_limit_alone = set(
             removals.beyond_limits(new_removals, not_gone, memory, subjects.live_counts)
         )
-        limit = f"records ({wording.setting('maxRemovals')})"
+        limit = f"the limit for records ({wording.setting('maxRemovals')})"
         if isinstance(subjects, HostSubjects):
-            limit = f"hosts ({wording.setting('maxRemovals')}, {wording.setting('removalWindow')})"
+            settings = f"{wording.setting('maxRemovals')}, {wording.setting('removalWindow')}"
+            limit = f"the limit for hosts ({settings})"
         for it in new_removals:
             subject = to_remove[it.name]
-            reason = f"the removals would exceed the limit for {limit}"
+            change = removal(Verdict.REMOVED, subject, f"the removals would exceed {limit}")
+            is_over_alone = it in over_limit and it in over_limit_alone
+            if hold_marks.is_marked(change, memory) and not is_over_alone:
+                change = replace(change, reason=self._still_held(change, limit))
+            elif it in over_limit:
+                change = replace(change, passes_in_time=not is_over_alone)
+            else:
+                continue
             if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
-                reason = f"{cause.text}, but {reason}"
-            change = removal(Verdict.REMOVED, subject, reason)
-            if it in over_limit:
-                yield replace(change, passes_in_time=it not in over_limit_alone)
-            elif hold_marks.is_marked(change, memory):
-                yield change
+                change = replace(change, reason=f"{cause.text}, but {change.reason}")
+            yield change
 
 
 def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:

@@ -11,6 +11,7 @@ from tests.support.tenants import PIHOLE, cluster, deployed, ingress, plan, sett
 from tests.support.wording import says
 
 HOSTS = [f"h{at}.example.com" for at in range(6)]
+NEXT_YEAR = "2027-01-02T00:00:00Z"
 OTHER = ingress("other.example.com", name="other")
 BEFORE = ingress(*HOSTS, sso="true")
 # The settings, the change that exceeds their limit of five, and the setting of that limit.
@@ -55,6 +56,65 @@ def test_the_others_wait_after_one_approval_until_the_limit_changes(fields, chan
 
     assert (len(held), stack.up(changed), stack.plan.register) == (5, held, register)
     assert stack.up(changed, **{limit: 6}) == {}
+
+
+@each_limit
+def test_a_change_that_stays_held_says_that_waiting_will_not_release_it(fields, changed, limit):
+    stack, held = with_five_held(fields, changed)
+    stack.up(changed)
+    [reason] = {it.reason for it in stack.plan.held}
+
+    assert says(reason, "exceeded the limit", "waiting will not release it")
+    stack.world = replace(stack.world, now=NEXT_YEAR)
+    # Only a name that its owner has given up becomes free.
+    assert stack.up(changed) == ({} if "pic:moveAfter" in reason else held)
+    assert ("pic:moveAfter" in reason) == (limit == "max_moves")
+
+
+def sources(count, prefix="h", annotations=None):
+    made = [ingress(f"{prefix}{at}.example.com", name=f"{prefix}{at}") for at in range(count)]
+    return [replace(it, annotations=annotations or {}) for it in made]
+
+
+def given_up(*ingresses):
+    # Kubernetes itself would delete the object of a deleted Ingress.
+    return [replace(it, class_name="nginx", annotations={}) for it in ingresses]
+
+
+@pytest.mark.parametrize(
+    ("fields", "name"),
+    [({}, HOSTS[0]), ({"targets": PIHOLE, "pihole_target_ip": "192.0.2.1"}, f"{HOSTS[0]}/A")],
+    ids=["host", "record"],
+)
+def test_one_of_13_removals_stays_held_after_the_others_are_restored(fields, name):
+    stack = Stack(**fields)
+    last, *restored, staying = sources(14, annotations={REGISTER: "true"})
+    stack.up(last, *restored, staying)
+    at_first = stack.up(*given_up(last, *restored), staying)
+    stack.world = replace(stack.world, now=NEXT_YEAR)
+    in_the_end = (*given_up(last), *restored, staying)
+
+    assert (len(at_first), stack.up(*in_the_end)) == (13, {name: at_first[name]})
+    [held] = stack.plan.held
+    assert says(held.reason, "exceeded the limit", "waiting will not release it")
+    assert stack.up(*in_the_end, acknowledge=at_first[name]) == {}
+
+
+def test_only_the_removals_that_wait_for_the_window_pass_in_time():
+    stack = Stack()
+    (last, *restored), others = sources(6), sources(5, "n")
+    stack.up(last, *restored, *others)
+    stack.up(*given_up(last, *restored), *others)
+    stack.up(*restored, *given_up(last, *others[:3]), *others[3:])
+    in_the_end = (*restored, *given_up(last, *others))
+
+    # With the three recent removals, the two new ones and the marked one exceed the limit of five.
+    stack.up(*in_the_end)
+
+    stays = {it.host: "waiting will not release it" in it.reason for it in stack.plan.held}
+    assert stays == {HOSTS[0]: True, "n3.example.com": False, "n4.example.com": False}
+    stack.world = replace(stack.world, now=NEXT_YEAR)
+    assert stack.up(*in_the_end).keys() == {HOSTS[0]}
 
 
 @pytest.mark.parametrize("case", ["one team", "retargeted"])
