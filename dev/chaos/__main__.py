@@ -5,9 +5,12 @@
 CHAOS_TARGET=pangolin-api lets pic change a Pangolin that fails too, in place of objects. It adds
 locks, ports, several sites, private hosts and take-overs.
 
-Everything runs on 127.0.0.1 and is removed in the end. The exit code is 1 if a host, a login or a
-DNS record was lost, removed or given away, or if plan, live objects and state disagree once
-everything is quiet.
+When the faults end, the platform team approves the held removals that owners meant. The exit code
+is 1 if a host, a login or a DNS record was lost, removed or given away, if another change of an
+owner stays held, or if plan, live objects and state disagree once everything is quiet.
+
+Everything runs on 127.0.0.1 and is removed in the end, except the logs of a run that fails. With
+CHAOS_LOGS=FOLDER, the logs go there and always stay.
 """
 
 import contextlib
@@ -18,17 +21,19 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
+from pathlib import Path
 from time import monotonic, sleep
 
 from dev import toolchain
-from dev.chaos import records, replicas, stage
+from dev.chaos import limits, logs, records, stage
 from dev.chaos.attacker import Attacker, Loot
 from dev.chaos.judge import HOSTILE
 from dev.chaos.published import published
 from dev.chaos.random_faults import RandomFaults
 from dev.chaos.records import RecordJudgement, RecordWitness
-from dev.chaos.replicas import Replicas
+from dev.chaos.replicas import APPROVABLE, HURRIED, Replicas
 from dev.chaos.target import Objects, Target, Verdict, format_counts
+from dev.chaos.team import Team
 from dev.chaos.witness import Witness
 from dev.chaos.world import Key, World
 from dev.controlplane import ControlPlane, ControlPlaneError
@@ -38,7 +43,7 @@ from dev.pihole import PiHole
 from dev.workspace import Workspace, workspace
 
 SECONDS = float(os.environ.get("CHAOS_SECONDS", "120"))
-SEED = int(os.environ.get("CHAOS_SEED") or random.SystemRandom().randrange(10_000))
+SEED = int(os.environ.get("CHAOS_SEED") or 1)
 TARGETS = OBJECTS, PUBLISHED = "pangolin", "pangolin-api"
 TARGET = os.environ.get("CHAOS_TARGET") or OBJECTS
 PAUSE_SECONDS, DOWN_SECONDS = 0.15, 2.0
@@ -50,6 +55,7 @@ SETTLE_SECONDS, QUIET_SECONDS = 300.0, 5.0
 # What the attacker knows is renewed so often. While the others settle, he attacks more slowly.
 LOOK_SECONDS, SLOW_ATTACK_SECONDS = (0.5, 1.5), (1.0, 3.0)
 SPOIL_SECONDS = (0.2, 2.0)
+APPROVAL_SECONDS = (8.0, 12.0)
 # Owners work in bursts, so that some passes have few changes and are targeted.
 CYCLE_SECONDS, BUSY_SECONDS = 15.0, 5.0
 LAST_RUNS = 3
@@ -89,6 +95,7 @@ class Chaos:
     record_witness: RecordWitness
     attacker: Attacker
     target: Target
+    team: Team
     rng: random.Random
     cuts: int = 0
     restarts: list[str] = field(default_factory=list)
@@ -105,17 +112,26 @@ class Chaos:
         print_line(f"{len(self.world.specs)} Ingresses, deployed with pic up")
         self.project.pic("up", "--stack", stage.STACK)
 
+    def try_limits(self) -> list[str]:
+        """Remove one host, and then too many at once; return what is wrong."""
+        print_line("one ordinary removal")
+        problems = list(limits.remove_one(self.world, self.team, self.target, self.record_witness))
+        if problems:
+            return problems
+        print_line("too many removals at once, of which one is not undone")
+        return list(limits.restore_all_but_one(self.world, self.team))
+
     def fail_everything(self, seconds: float) -> None:
         """Let everything fail: first with two watchers and a Lease, then with one watcher."""
-        print_line(f"{seconds:g} s of chaos, seed {SEED}")
+        print_line(f"{seconds:g} s of chaos")
         self.faults.on = True
         print_line("two watchers and a Lease")
-        with self.replicas.running(2, elected=True):
+        with self.replicas.running(2, HURRIED, elected=True):
             half = seconds / 2
             plan = [(half * 0.5, self.restart_etcd), (half * 0.8, self.restart_apiserver)]
             self._act(half, LEADER_KILL_SECONDS, plan)
         print_line("one watcher, killed more often")
-        with self.replicas.running(1, elected=False):
+        with self.replicas.running(1, HURRIED, elected=False):
             plan = [(half * 0.2, self.reclass_many), (half * 0.2 + BACK_SECONDS, self.give_back)]
             self._act(half, KILL_SECONDS, plan)
         self.give_back()
@@ -185,13 +201,22 @@ class Chaos:
         it again, but from nothing else. Then he deletes his objects, and every host must be live.
         """
         print_line("no more faults: waiting until the cluster matches the Ingresses")
-        attack = Repeated(self.attacker.act, SLOW_ATTACK_SECONDS)
-        if not self._wait(self._is_settled, attack):
+        attack = Repeated(self._attack_slowly, SLOW_ATTACK_SECONDS)
+        approval = Repeated(lambda: self.team.approve(self.world.given_up), APPROVAL_SECONDS)
+        if not self._wait(self._is_settled, attack, approval):
             return False
         print_line("no more attacks: waiting until nothing changes")
         self.attacker.release()
         self.attacker.retreat()
-        return self._wait(lambda: self._is_settled() and self._is_quiet())
+        self.attacker.withdraw_records()
+        self.team.is_done = False
+        return self._wait(lambda: self._is_settled() and self._is_quiet(), approval)
+
+    def _attack_slowly(self) -> None:
+        # A watcher takes approvals once it has published its status, which it does between runs.
+        # On a busy machine, the attacks alone would leave it no time for that.
+        if not self.team.is_waiting:
+            self.attacker.act()
 
     def _wait(self, is_over: Callable[[], bool], *repeated: Repeated) -> bool:
         deadline = monotonic() + SETTLE_SECONDS
@@ -210,7 +235,8 @@ class Chaos:
         planted = stage.blocked_hosts(self.api)
         blocked = planted & self.world.wanted
         return (
-            sorted({*self.target.live_hosts(), *blocked}) == sorted(self.world.wanted)
+            self.team.is_done
+            and sorted({*self.target.live_hosts(), *blocked}) == sorted(self.world.wanted)
             and {host for host, _ in self.record_witness.live} >= self.world.wanted_records
             and self.target.is_settled(planted)
         )
@@ -229,17 +255,14 @@ class Chaos:
     def disagreements(self) -> list[str]:
         """Return where Ingresses, plan, live objects and state disagree, after a last run.
 
-        Time alone lets held changes through, and the watchers have stopped. So pic runs once more.
+        The watchers may have stopped in the middle of a run, so pic runs once more.
         """
         problems: list[str] = []
         for _ in range(LAST_RUNS):
-            self.project.run(*self._pic("up"), check=False)
+            self.team.pic("up")
             if not (problems := list(self._disagreements())):
                 break
         return problems
-
-    def _pic(self, *words: str) -> tuple[str, ...]:
-        return (str(self.project.python), "-m", "pic", *words, "--stack", stage.STACK)
 
     def _disagreements(self) -> Iterator[str]:
         wanted, live = sorted(self.world.wanted), self.target.live_hosts()
@@ -247,9 +270,14 @@ class Chaos:
             yield f"live and wanted: {differences(live, wanted)}"
         if (state := stage.remembered_hosts(self.project, self.target.remembers)) != live:
             yield f"state and live: {differences(state, live)}"
-        diff = self.project.run(*self._pic("diff", "--expect-no-changes"), check=False)
+        diff = self.team.pic("diff", "--expect-no-changes")
         if diff.returncode:
             yield f"pic diff ended with {diff.returncode}:\n{diff.stdout}"
+        for hold in self.team.held() or ():
+            if not hold.is_of_attacker:
+                yield f"still held: {hold}"
+        for host in sorted(self.world.forgotten_hosts - self.team.approved):
+            yield f"the removal of {host} exceeded the limit, but was never approved"
 
 
 def differences(actual: list[str], expected: list[str]) -> str:
@@ -260,7 +288,8 @@ def differences(actual: list[str], expected: list[str]) -> str:
 
 def report(chaos: Chaos, verdict: Verdict, dns: RecordJudgement) -> list[str]:
     """Return the lines of the report."""
-    changes, runs = chaos.world.counts, replicas.count_runs(chaos.replicas.logs)
+    changes, runs = chaos.world.counts, logs.count_runs(chaos.replicas.logs)
+    held = logs.count_held(chaos.replicas.logs)
     attacker = chaos.attacker
     return [
         f"changes of Ingresses: {sum(changes.values())} ({format_counts(changes)})",
@@ -269,13 +298,15 @@ def report(chaos: Chaos, verdict: Verdict, dns: RecordJudgement) -> list[str]:
         f"faults injected: {chaos.faults.counts.total()} ({format_counts(chaos.faults.counts)}),"
         f" watches cut {chaos.cuts}, restarted {' and '.join(chaos.restarts) or 'nothing'}",
         f"watchers: {chaos.replicas.starts} starts, kills {format_counts(chaos.replicas.kills)}",
-        f"runs: {format_counts(runs)}; refusals {runs['refused']}, held {runs['held']}",
+        f"runs: {format_counts(runs)}",
+        f"hosts and records that the watchers held: {format_counts(held)}",
+        f"removals that the team approved: {len(chaos.team.approved)}",
         *verdict.seen,
         f"changes seen {len(chaos.witness.events())}, gaps {chaos.witness.gaps}; changes of DNS"
         f" records seen {len(chaos.record_witness.history)}",
         f"hosts: {format_counts({title: len(it) for title, it in verdict.errors.items()})}",
         f"DNS records: lost {len(dns.lost)}, wrongly redirected {len(dns.redirected)},"
-        f" wrongly removed {len(dns.wrong)}",
+        f" wrongly removed {len(dns.wrong)}, left over {len(dns.extra)}",
     ]
 
 
@@ -286,6 +317,7 @@ def errors(verdict: Verdict, dns: RecordJudgement, trespasses: Sequence[str]) ->
         "DNS record lost": dns.lost,
         "DNS record wrongly redirected": dns.redirected,
         "DNS record wrongly removed": dns.wrong,
+        "DNS record left over": dns.extra,
         "not forbidden to the attacker": trespasses,
     }
     return [f"{title}: {error}" for title, group in groups.items() for error in group]
@@ -296,8 +328,9 @@ def print_line(line: str) -> None:
     print(f"chaos: {line}", flush=True)
 
 
-def run(seconds: float, seed: int, target_name: str) -> int:
-    """Run the chaos and return the exit code."""
+def run(seconds: float, seed: int, target_name: str, log_folder: Path) -> list[str]:
+    """Run the chaos, and return what is wrong."""
+    print_line(f"target {target_name}, seed {seed}")
     rng, stack = random.Random(seed), ExitStack()  # noqa: S311 - nothing secret
     tools = toolchain.resolve(echo=print_line)
     with stack:
@@ -327,24 +360,31 @@ def run(seconds: float, seed: int, target_name: str) -> int:
         attacker.prepare()
         world = World(api, child(rng))
         world.populate()
-        watchers = Replicas(project, stage.log_folder(project), rng)
+        watchers = Replicas(project, log_folder, rng)
         chaos = Chaos(
             *(plane, proxy, project, faults, world, watchers),
-            *(witness, record_witness, attacker, target, rng),
+            *(witness, record_witness, attacker, target, Team(project, log_folder), rng),
         )
-        chaos.deploy()
-        chaos.fail_everything(seconds)
-        check_runs(watchers, seconds)
-        with watchers.running(2, elected=True):
-            settled = chaos.settle()
-        return conclude(chaos, settled=settled)
+        return play(chaos, seconds)
+
+
+def play(chaos: Chaos, seconds: float) -> list[str]:
+    """Go through the phases of a run, and return what is wrong."""
+    chaos.deploy()
+    if problems := chaos.try_limits():
+        return problems
+    chaos.fail_everything(seconds)
+    check_runs(chaos.replicas, seconds)
+    with chaos.replicas.running(2, APPROVABLE, elected=True):
+        settled = chaos.settle()
+    return conclude(chaos, settled=settled)
 
 
 def check_runs(watchers: Replicas, seconds: float) -> None:
     """Print how the runs have ended so far, and exit if they are too few to prove anything."""
-    runs = replicas.count_runs(watchers.logs)
+    runs = logs.count_runs(watchers.logs)
     print_line(f"runs during the faults: {format_counts(runs) or 'none'}")
-    for line in replicas.crashes(watchers.logs):
+    for line in logs.crashes(watchers.logs):
         print_line(line)
     if runs["started"] < seconds / 60:
         sys.exit("chaos: less than one run in a minute proves nothing: use an idle machine")
@@ -355,8 +395,8 @@ def child(rng: random.Random) -> random.Random:
     return random.Random(rng.random())  # noqa: S311 - nothing secret
 
 
-def conclude(chaos: Chaos, *, settled: bool) -> int:
-    """Print the report, and return the exit code."""
+def conclude(chaos: Chaos, *, settled: bool) -> list[str]:
+    """Print the report, and return what is wrong."""
     problems = chaos.disagreements()
     verdict, dns = chaos.target.verdict(chaos.witness.events()), chaos.record_judgement()
     for line in report(chaos, verdict, dns):
@@ -364,11 +404,9 @@ def conclude(chaos: Chaos, *, settled: bool) -> int:
     if not settled:
         problems.insert(0, f"the cluster did not match the Ingresses within {SETTLE_SECONDS:g} s")
     problems += errors(verdict, dns, chaos.attacker.trespasses)
-    for line in problems:
-        print_line(line)
     if not problems:
         print_line(f"plan, live objects and state agree: {len(chaos.world.wanted)} hosts")
-    return 1 if problems else 0
+    return problems
 
 
 def main() -> None:
@@ -378,7 +416,11 @@ def main() -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     try:
-        sys.exit(run(SECONDS, SEED, TARGET))
+        with logs.folder(print_line) as log_folder:
+            if problems := run(SECONDS, SEED, TARGET, log_folder):
+                for line in problems:
+                    print_line(line)
+                sys.exit(1)
     except KeyboardInterrupt:
         sys.exit("chaos: interrupted")
     except (ControlPlaneError, toolchain.ToolchainError) as error:

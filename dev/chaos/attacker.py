@@ -103,6 +103,17 @@ class Attacker:
         for raw in self._list(RESOURCES):
             self._send("DELETE", _path(RESOURCES, raw))
 
+    def withdraw_records(self) -> None:
+        """Ask for no DNS record any more.
+
+        After two kills, pic may doubt that a given-up record is its own. It offers that removal
+        only once nobody else claims the record.
+        """
+        annotations = {REGISTER: "false", "pihole.io/hosts": None}
+        for raw in self._list(INGRESSES):
+            if REGISTER in (raw["metadata"].get("annotations") or {}):
+                self._patch(_path(INGRESSES, raw), {"metadata": {"annotations": annotations}})
+
     # Claims.
 
     def rehost(self) -> None:

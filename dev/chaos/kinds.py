@@ -26,6 +26,8 @@ NAMES = ("kind-", "tcp:", "udp:")
 SECRET = "swordfish"  # noqa: S105 - how each password begins, to search for it
 FIRST_PORT, PORTS = 15000, (80, 81)
 NEWT_SECONDS = 0.3
+# In an older Pangolin, pic refuses to change a private host.
+CHANGES_PRIVATE_HOSTS = (1, 22)
 _BY_HAND = Promise(("http://192.0.2.1:80",), (Visitor(password=f"{SECRET}-by-hand"),))
 
 
@@ -98,6 +100,8 @@ class Kinds:
             "moved": self._moved,
             "taken": self._take,
         }
+        if self.pangolin.version < CHANGES_PRIVATE_HOSTS:
+            del writers["private"], writers["moved"]
         for kind, writer in writers.items():
             self._writers[name := f"kind-{kind}-{self._generation}"] = writer
             self._write(name)

@@ -59,8 +59,6 @@ class Published:
             "pangolinUrl": self.pangolin.url,
             "pangolinOrg": ORG,
             "defaultTunnel": "home",
-            # Each deleted Ingress counts here, and no one acknowledges what piles up between kills.
-            "maxRemovals": 10_000,
             **self.kinds.settings,
         }
 
@@ -152,7 +150,6 @@ class Published:
 def published(api: Api, rng: random.Random) -> Iterator[Published]:
     """Run a Pangolin of any profile. Some of them accept a second resource for a host."""
     witness = RouteWitness()
-    # Before 1.22, a private host needs a licence.
     with Pangolin(version=rng.choice(PROFILES), licensed=True) as pangolin:
         pangolin.store.domain(ORG, DOMAIN)
         kinds = Kinds(api, pangolin, stage.HOME, DOMAIN, rng, GENERATIONS)

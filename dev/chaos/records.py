@@ -33,11 +33,19 @@ class RecordEvent(NamedTuple):
 
 @dataclass(frozen=True)
 class RecordJudgement:
-    """The errors: records that are missing in the end, were removed, or have another address."""
+    """The errors.
+
+    Attributes:
+        lost: The records that an Ingress asks for in the end, and that are missing.
+        wrong: Removals that nothing explains.
+        redirected: Records that got another address.
+        extra: The records that no Ingress asks for any more, and that are live in the end.
+    """
 
     lost: tuple[str, ...] = ()
     wrong: tuple[RecordEvent, ...] = ()
     redirected: tuple[RecordEvent, ...] = ()
+    extra: tuple[str, ...] = ()
 
 
 @dataclass
@@ -106,7 +114,10 @@ def judge(
             wrong.append(event)
     wanted = {host for host, changes in asked.items() if changes[-1][1]}
     lost = (host for host in wanted if ADDRESS not in live[host])
-    return RecordJudgement(tuple(sorted(lost)), tuple(wrong), tuple(redirected))
+    extra = (host for host in asked.keys() - wanted if ADDRESS in live[host])
+    return RecordJudgement(
+        tuple(sorted(lost)), tuple(wrong), tuple(redirected), tuple(sorted(extra))
+    )
 
 
 def _asked(events: Iterable[Observation]) -> Mapping[str, list[tuple[float, bool]]]:

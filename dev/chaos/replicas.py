@@ -1,15 +1,13 @@
 """Starts the watchers, kills them at random, and starts them again."""
 
 import contextlib
-import json
 import os
 import random
-import re
 import signal
 import subprocess
 import sys
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -18,12 +16,13 @@ from time import monotonic
 from dev.chaos.stage import PLATFORM, STACK
 from dev.workspace import SUPERVISOR, Workspace
 from pic.core.supervisor import process_table
-from pic.watch.loop import STARTING
 
 DOWN_SECONDS = (0.2, 2.0)
 STOP_SECONDS = 60.0
-# The exit codes of a run that was refused, and of one that holds something back.
-ENDINGS = {3: "refused", 8: "held"}
+# The attacks never pause. With the default, each watcher is killed while it waits for quiet.
+HURRIED = ("--config", "quietMaxMs=100")
+# A watcher publishes its status between two runs, and takes approvals only if it publishes.
+APPROVABLE = ("--publish",)
 
 
 @dataclass
@@ -32,6 +31,7 @@ class Replicas:
 
     Attributes:
         elected: The watchers elect a leader; otherwise there is only one.
+        flags: Further flags of the watchers.
         kills: How many watchers were ended, by the name of the signal.
         starts: How often a watcher was started.
     """
@@ -40,15 +40,17 @@ class Replicas:
     logs: Path
     rng: random.Random
     elected: bool = True
+    flags: Sequence[str] = ()
     kills: Counter[str] = field(default_factory=Counter)
     starts: int = 0
     _running: dict[int, "subprocess.Popen[bytes]"] = field(default_factory=dict)
     _due_at: dict[int, float] = field(default_factory=dict)
 
     @contextmanager
-    def running(self, count: int, *, elected: bool) -> Iterator[None]:
+    def running(self, count: int, flags: Sequence[str], *, elected: bool) -> Iterator[None]:
         """Start watchers, and stop all of them when the block ends."""
         self.elected = elected
+        self.flags = flags
         for number in range(count):
             self._start(number)
         try:
@@ -99,7 +101,7 @@ class Replicas:
         supervisor = [sys.executable, "-I", "-S", str(SUPERVISOR), str(os.getpid())]
         with (self.logs / f"watch-{number}.log").open("ab") as log:
             self._running[number] = subprocess.Popen(
-                [*supervisor, *command(self.project, elected=self.elected)],
+                [*supervisor, *command(self.project, elected=self.elected), *self.flags],
                 cwd=self.project.path,
                 env=self.project.environment(),
                 stdin=subprocess.DEVNULL,
@@ -116,36 +118,10 @@ def command(project: Workspace, *, elected: bool) -> list[str]:
     election = (
         ["--leader-elect", "--lease-namespace", PLATFORM] if elected else ["--no-leader-elect"]
     )
-    # The attacks never pause. With the default, each watcher is killed while it waits for quiet.
-    return [str(project.python), "-m", "pic", *words, *election, "--config", "quietMaxMs=100"]
+    return [str(project.python), "-m", "pic", *words, *election]
 
 
 def child_pid(supervisor: int) -> int | None:
     """Return the pid of the child of a supervisor; None if the child has ended."""
     children = (pid for pid, (parent, _) in process_table().items() if parent == supervisor)
     return next(children, None)
-
-
-def count_runs(logs: Path) -> Counter[str]:
-    """Count in the logs how many runs started, and how they ended."""
-    counts: Counter[str] = Counter()
-    for log in sorted(logs.glob("watch-*.log")):
-        for line in log.read_text(errors="replace").splitlines():
-            # The last line of a killed watcher may be incomplete.
-            with contextlib.suppress(ValueError):
-                entry = json.loads(line)
-                counts.update(_run_events(entry.get("msg", ""), entry.get("exit_code")))
-    return counts
-
-
-def crashes(logs: Path) -> Iterator[str]:
-    """Yield the lines in the logs with which runs have ended with exit code 1."""
-    for log in sorted(logs.glob("watch-*.log")):
-        yield from re.findall(r'.*"exit_code": 1\b.*', log.read_text(errors="replace"))
-
-
-def _run_events(message: str, code: object) -> Iterator[str]:
-    if message == STARTING:
-        yield "started"
-    elif code is not None:
-        yield ENDINGS.get(code, f"exit code {code}") if isinstance(code, int) else "error"

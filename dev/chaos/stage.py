@@ -2,9 +2,7 @@
 
 import base64
 import json
-import os
 from collections.abc import Callable, Mapping
-from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -101,7 +99,7 @@ def create_stack(
         "stackId": STACK_ID,
         "piholeUrl": pihole.url,
         "piholeTargetIp": records.ADDRESS,
-        # A watcher that is killed often falls behind, and nothing acknowledges the refusals.
+        # A watcher that is killed often falls behind, and nobody approves while things fail.
         "maxRemovals": MAX_REMOVALS,
         "removalWindow": REMOVAL_WINDOW,
         **target,
@@ -129,13 +127,6 @@ def remembered_hosts(project: Workspace, counts: Callable[[dict[str, Any]], bool
     state = json.loads(project.pulumi("stack", "export", "--stack", STACK))
     resources = state["deployment"].get("resources") or ()
     return sorted(resource["urn"].rpartition("::")[2] for resource in resources if counts(resource))
-
-
-def log_folder(project: Workspace) -> Path:
-    """Return the folder of the watchers' logs: CHAOS_LOGS, or one that goes with the project."""
-    folder = Path(os.environ.get("CHAOS_LOGS") or project.path / "logs")
-    folder.mkdir(parents=True, exist_ok=True)
-    return folder
 
 
 def _pangolin(api: Api, kind: str, name: str, spec: object, status: dict[str, Any]) -> None:

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from dev.chaos.holds import GivenUp
 from dev.controlplane.api import APPLY, Api, RefusedError
 from dev.controlplane.errors import ControlPlaneError
 
@@ -59,8 +60,9 @@ class World:
 
     Attributes:
         count: The number of names that were drawn so far.
-        counts: How often each action was taken.
+        counts: How often each action has changed an Ingress.
         uncertain: The writes that may have failed; None deletes an Ingress.
+        forgotten: An Ingress that no random action touches any more.
     """
 
     api: Api
@@ -69,6 +71,9 @@ class World:
     count: int = 0
     counts: dict[str, int] = field(default_factory=dict)
     uncertain: dict[Key, IngressSpec | None] = field(default_factory=dict)
+    forgotten: Key | None = None
+    _hosts: set[str] = field(default_factory=set)
+    _changes: int = 0
 
     @property
     def wanted(self) -> set[str]:
@@ -80,6 +85,16 @@ class World:
         """Every host that an Ingress registers, whatever its class."""
         return {host for spec in self.specs.values() if spec.registered for host in spec.hosts}
 
+    @property
+    def given_up(self) -> GivenUp:
+        """The hosts of this world that no Ingress claims, and those that none registers."""
+        return GivenUp(hosts=self._hosts - self.wanted, records=self._hosts - self.wanted_records)
+
+    @property
+    def forgotten_hosts(self) -> set[str]:
+        """The hosts of the forgotten Ingress."""
+        return set(self.specs[self.forgotten].hosts) if self.forgotten else set()
+
     def populate(self) -> None:
         """Create the first Ingresses."""
         for _ in range(INGRESSES):
@@ -89,14 +104,22 @@ class World:
         """Take a random action."""
         self.retry_writes()
         name, act = self.rng.choices(ACTIONS, [weight for weight, _, _ in ACTIONS])[0][1:]
-        self.counts[name] = self.counts.get(name, 0) + 1
+        before = self._changes
         act(self)
+        if self._changes > before:
+            self.counts[name] = self.counts.get(name, 0) + 1
 
     def retry_writes(self) -> bool:
         """Retry the uncertain writes, and say whether all have succeeded."""
         for key, spec in list(self.uncertain.items()):
             self._put(key, spec)
         return not self.uncertain
+
+    def give_up_one(self) -> tuple[str, ...]:
+        """Take one Ingress that has DNS records from pic, and return its hosts."""
+        key = self.rng.choice([it for it in self._ours() if self.specs[it].registered])
+        self._change(key, class_name=OTHER, registered=False)
+        return self.specs[key].hosts
 
     def reclass_many(self) -> list[Key]:
         """Take many Ingresses from pic at once, without deleting them, and return their keys."""
@@ -115,7 +138,7 @@ class World:
         return sorted(key for key, spec in self.specs.items() if spec.claimed)
 
     def _any(self) -> Key:
-        return self.rng.choice(sorted(self.specs))
+        return self.rng.choice(sorted(self.specs.keys() - {self.forgotten}))
 
     def create_one(self) -> None:
         """Create an Ingress."""
@@ -128,7 +151,9 @@ class World:
 
     def _host(self) -> str:
         self.count += 1
-        return f"h{self.count}.{DOMAIN}"
+        host = f"h{self.count}.{DOMAIN}"
+        self._hosts.add(host)
+        return host
 
     def delete(self) -> None:
         """Delete an Ingress, unless there are too few."""
@@ -189,6 +214,8 @@ class World:
 
     def _put(self, key: Key, spec: IngressSpec | None) -> bool:
         """Write an Ingress, or delete it if the spec is None; say whether that succeeded."""
+        if spec != self.specs.get(key):
+            self._changes += 1
         if spec is None:
             self.specs.pop(key, None)
         else:

@@ -224,6 +224,12 @@ def test_16_a_requested_record_that_is_not_live_is_lost() -> None:
     assert records.judge([request(1, "x"), resource], [], EVIL) == RecordJudgement(lost=("x",))
 
 
+def test_a_record_that_nobody_requests_any_more_is_left_over() -> None:
+    events = [request(1, "x"), request(2, at=3.0)]
+
+    assert records.judge(events, [CREATED], EVIL) == RecordJudgement(extra=("x",))
+
+
 def test_16_a_record_with_the_address_of_the_attacker_is_redirected() -> None:
     evil = RecordEvent(3.0, "x", "198.51.100.66", live=True)
     events = [request(1, "x"), request(2, "x", "y", uid="e", namespace=EVIL)]
