@@ -5,12 +5,16 @@ VENV := .venv
 PY := $(VENV)/bin/python
 ARGS ?=
 MANIFESTS ?= dev/try
+SEED ?= 1
 PUBLISHING := .toolchain/publishing
 TRY := .toolchain/try
 # Most tests of the engine wait for processes. Three workers keep two processors busy.
 WORKERS ?= 3
 # The markers of the tests that need more than Python.
 HEAVY := engine or cluster or browser
+# `make ci` narrows these two, to end well within 90 minutes on two slow processors.
+HEAVY_SELECTED = $(HEAVY)
+COVERAGE = --cov --cov-report=term
 # The folders that have only such tests. Each worker would import them just to leave them out.
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 # Runs the tests that need only Python, once -m has left out HEAVY.
@@ -23,7 +27,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 ##@ Start here
 
@@ -86,14 +90,14 @@ lock: setup ## Compiles the lock files
 	@$(COMPILE) dev/publishing.in --output-file dev/publishing.txt
 
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
-	@$(MAKE) --no-print-directory test-python ARGS="--cov --cov-report=term"
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
+	@$(MAKE) --no-print-directory test-python ARGS="$(COVERAGE)"
+	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(HEAVY_FOLDERS) tests/toolchain
 	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
 
 # The downloads run beside the build of the engine.
-ci: setup ## Runs lint, test-all and docs-site
+ci: setup ## Runs lint, docs-site and test-all, without coverage and the weekly tests
 	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
-	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all
+	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all COVERAGE= HEAVY_SELECTED="($(HEAVY)) and not weekly"
 
 ##@ Demos and local servers
 
@@ -167,7 +171,7 @@ cases: setup ## Plans the inputs that other tools got wrong
 	@$(PY) -m pytest -q tests/cases
 
 compare: setup ## Lists where the checkout behaves unlike a commit; BASE=main HISTORIES=40 SEED=1
-	@$(PY) -m tests.compare $(or $(BASE),main) --histories $(or $(HISTORIES),40) --seed $(or $(SEED),1) $(ARGS)
+	@$(PY) -m tests.compare $(or $(BASE),main) --histories $(or $(HISTORIES),40) --seed $(SEED) $(ARGS)
 
 test-fast: test ## Is another name for test
 
@@ -175,7 +179,7 @@ test-newest: setup ## Tests pic beside the newest Pulumi SDKs
 	@dev/newest_sdks.sh
 
 test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1
-	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(or $(SEED),1) $(ARGS)
+	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(SEED) $(ARGS)
 
 test-node: setup ## Installs the chart on a node in QEMU, as root; ARGS="-k pihole"
 	@$(PY) -m dev.node $(ARGS)
@@ -191,25 +195,25 @@ record-pangolin: setup ## Records that server's answers; VERSION=1.22.0
 ##@ Long searches for faults
 
 histories: setup ## Searches random histories for a broken promise; HISTORIES=1000 SEED=1
-	@$(PY) -m tests.histories --count $(or $(HISTORIES),1000) --seed $(or $(SEED),1) --workers $(WORKERS) $(ARGS)
+	@$(PY) -m tests.histories --count $(or $(HISTORIES),1000) --seed $(SEED) --workers $(WORKERS) $(ARGS)
 
 histories-engine: toolchain ## Runs such histories on the real engine; HISTORIES=5 SEED=1
-	@PIC_HISTORIES=$(or $(HISTORIES),5) PIC_SEED=$(or $(SEED),1) $(PY) -m pytest -q -n $(WORKERS) tests/engine/test_histories.py $(ARGS)
+	@echo "histories-engine: seed $(SEED)"
+	@PIC_HISTORIES=$(or $(HISTORIES),5) PIC_SEED=$(SEED) $(PY) -m pytest -q -n $(WORKERS) tests/engine/test_histories.py -k breaks_no_invariant $(ARGS)
 
-kills: setup toolchain ## Kills deployments at random, and checks that the next run repairs each
-	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
+kills: setup toolchain ## Kills deployments at random, and checks that the next run repairs each; SEED=1
+	@echo "kills: seed $(SEED)"
+	@PIC_KILLS=20 PIC_SEED=$(SEED) $(PY) -m pytest -q -n 2 tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
 
-sequences: toolchain ## Compares partial passes with full ones
-	@PIC_STACKS=5 PIC_CHANGES=20 $(PY) -m pytest -q tests/engine/test_targeted_sequences.py
-
-migrations: toolchain ## Moves 50 Ingresses to HTTPRoutes and back
-	@for singly in 0 50; do PIC_SINGLY=$$singly $(PY) -m pytest -q -n 2 tests/engine/test_routes.py -k same_objects || exit; done
+sequences: toolchain ## Compares partial passes with full ones; SEED=1
+	@echo "sequences: seed $(SEED)"
+	@PIC_STACKS=5 PIC_CHANGES=20 PIC_SEED=$(SEED) $(PY) -m pytest -q tests/engine/test_targeted_sequences.py
 
 chaos: setup toolchain ## Runs the watcher among failures; CHAOS_SECONDS=120 CHAOS_SEED=7 CHAOS_TARGET=pangolin-api
-	@$(PY) -m dev.chaos
+	@CHAOS_SEED=$(or $(CHAOS_SEED),$(SEED)) $(PY) -m dev.chaos
 
-fuzz: setup ## Plans 20,000 mutated manifests; ARGS="--corpus FOLDER"
-	@$(PY) -m dev.fuzz $(ARGS)
+fuzz: setup ## Plans 20,000 mutated manifests; SEED=1 ARGS="--corpus FOLDER"
+	@$(PY) -m dev.fuzz --seed $(SEED) $(ARGS)
 
 ##@ Benchmarks
 

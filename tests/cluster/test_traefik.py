@@ -38,6 +38,7 @@ def stage():
         yield stage
 
 
+@pytest.mark.weekly
 def test_random_setups_break_no_check(stage):
     total = Result()
     for number in range(SETUPS):

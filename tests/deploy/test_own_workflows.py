@@ -1,5 +1,6 @@
 """Checks the workflows of pic's own repository."""
 
+import re
 import subprocess
 
 import yaml
@@ -28,3 +29,14 @@ def test_the_code_of_a_pull_request_gets_no_secret_and_cannot_write():
     assert job["permissions"] == {"contents": "read"}
     assert job["steps"][0]["with"] == {"persist-credentials": False}
     assert "secrets." not in text
+
+
+def test_the_weekly_workflow_runs_each_search_of_the_table_with_a_seed():
+    workflow = yaml.safe_load((WORKFLOWS / "weekly.yml").read_text())
+    (job,) = workflow["jobs"].values()
+    section = (ROOT / "tests/README.md").read_text().partition("## The weekly run")[2]
+    documented = re.findall(r"^\| `make (.+?)` \|", section.partition("\n## ")[0], re.MULTILINE)
+
+    assert job["strategy"]["matrix"]["arguments"] == documented
+    assert "schedule" in workflow[True]
+    assert 'make ${{ matrix.arguments }} SEED="$SEED"' in [it.get("run") for it in job["steps"]]

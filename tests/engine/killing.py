@@ -13,6 +13,8 @@ Victim = Literal["pic", "engine", "plugin"]
 
 # `make kills` sets 20.
 KILLS = int(os.environ.get("PIC_KILLS", "4"))
+# Each test adds its own number, so that no two of them draw the same moments.
+SEED = int(os.environ.get("PIC_SEED", "0"))
 LATEST_KILL = 4.0  # seconds after the start of a run
 
 

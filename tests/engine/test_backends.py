@@ -22,6 +22,7 @@ from tests.engine.servers import Backend
 from tests.engine.stage import SECONDS, Stage
 from tests.support.facts import mentions
 from tests.support.waiting import until
+from tests.support.weekly import weekly
 
 UP = ("up", "--yes", "--skip-preview")
 
@@ -99,7 +100,7 @@ LOSERS = {pic: [(pic, 4, is_pic), (pulumi, 1, is_engine)], pulumi: [(pic, 4, is_
 
 @pytest.mark.parametrize(
     ("backend", "holder"),
-    [("file", pic), ("s3", pulumi), ("postgres", pulumi)],
+    [("file", pic), ("s3", pulumi), weekly("postgres", pulumi)],
     indirect=["backend"],
 )
 def test_a_backend_keeps_the_state_the_lock_and_the_history(backend_stage, backend, holder):

@@ -74,6 +74,7 @@ def test_the_life_of_hosts_in_pangolin_and_pihole(public):
     assert (public.published, public.register, public.pihole.lines) == ({}, [], list(MANUAL))
 
 
+@pytest.mark.weekly
 def test_two_components_coexist_and_the_first_keeps_a_host_that_both_want(public):
     first = 'expose(ingresses=[ingress("web", "www", login=True)])'
     public.write(first, 'expose("staff", ingresses=[ingress("wiki", "wiki")])')
@@ -102,6 +103,7 @@ def test_an_ingress_that_moves_to_another_component_keeps_its_login(public):
     assert any('acknowledge="' in it and public.stage.host("www") in it for it in done.warnings)
 
 
+@pytest.mark.weekly
 def test_the_ingresses_and_routes_of_a_config_group_and_of_a_chart_are_exposed(project):
     stage, folder = project.stage, project.workspace.path
     stage.plane.install_gateway_api()

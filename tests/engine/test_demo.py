@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import pytest
+
 from tests.support.waiting import until
 
 ROOT = Path(__file__).parents[2]
@@ -56,6 +58,7 @@ def test_the_demo_proves_its_claims_and_leaves_nothing(tmp_path: Path) -> None:
     assert (list(tmp_path.iterdir()), processes(tmp_path)) == ([], [])
 
 
+@pytest.mark.weekly
 def test_an_interrupted_demo_leaves_nothing(tmp_path: Path) -> None:
     with demo(tmp_path) as process:
         assert process.stdout

@@ -1,6 +1,6 @@
 """The histories of `tests/histories` keep the same invariants in each way to run the real engine.
 
-CI runs one short history for each way, and `make histories-engine` five long ones.
+`make test-all` runs one short history for each way, and `make histories-engine` five long ones.
 """
 
 import os
@@ -12,6 +12,7 @@ from tests.engine.history_sites import WAYS, open_site
 from tests.histories import choosing, replaying
 from tests.histories.steps import Apply, Create, Delete, Edit, Kill, Lose, RenameHost, Up
 from tests.histories.world import World
+from tests.support.weekly import weekly
 
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
 FIRST = int(os.environ.get("PIC_SEED", "1"))
@@ -21,7 +22,7 @@ IN_PROCESS = ("pause", "hide_register", "approve", "route", "proxy", "share", "d
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", [it if it == "pic up" else weekly(it) for it in WAYS])
 def test_a_history_breaks_no_invariant(plane, tools, way, seed):
     random = Random(f"{way} {seed}")  # noqa: S311 - it chooses steps
     history = choosing.history(random, STEPS, without=IN_PROCESS)
@@ -36,7 +37,7 @@ def test_a_history_breaks_no_invariant(plane, tools, way, seed):
     [
         pytest.param("pic up", [Lose("state"), Up()], id="pic up without state"),
         pytest.param("pulumi up", [Up(), Up(full=True)], id="pulumi up with state"),
-        pytest.param("component", [Lose("state"), Up()], id="component without state"),
+        weekly("component", [Lose("state"), Up()], id="component without state"),
     ],
 )
 def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
@@ -46,7 +47,7 @@ def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
     assert not world.violations, replaying.account(world)
 
 
-@pytest.mark.parametrize("way", ["pulumi up", "component"])
+@pytest.mark.parametrize("way", ["pulumi up", weekly("component")])
 def test_a_take_over_and_a_renamed_host_wait_for_their_approvals(plane, tools, way):
     history = [Apply("red/c"), Apply("red/a"), Up(), Edit("a", "password", value=True)]
     history += [RenameHost("red/a", "d"), Create("b", targets=("/hook 172.16.0.9:80",))]
@@ -59,7 +60,7 @@ def test_a_take_over_and_a_renamed_host_wait_for_their_approvals(plane, tools, w
     assert world.counts["held weakened"] == 2, replaying.account(world)
 
 
-@pytest.mark.parametrize("way", ["pulumi up", "component", "watcher"])
+@pytest.mark.parametrize("way", ["pulumi up", weekly("component"), weekly("watcher")])
 def test_a_host_with_additions_is_closed_and_opens_again_also_after_a_kill(plane, tools, way):
     additions = [Edit("a", it, value=True) for it in ("password", "link", "header")]
     with open_site(way, plane, tools) as site:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill_run
+from tests.engine.killing import KILLS, LATEST_KILL, SEED, Victim, after_seconds, kill_run
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
 
@@ -72,7 +72,7 @@ def test_one_run_repairs_what_a_killed_run_leaves(
     fixture: str, kills: int, request: pytest.FixtureRequest, tmp_path: Path
 ) -> None:
     stage: Stage = request.getfixturevalue(fixture)
-    rng = random.Random(7)  # noqa: S311 - nothing secret
+    rng = random.Random(SEED + 7)  # noqa: S311 - nothing secret
     recorder, path = record(tmp_path, stage.workspace.tools)
     world = World(stage, rng)
     assert stage.pic("up").code == 0

@@ -10,7 +10,7 @@ from dev.chaos.kinds import SECRET, Kinds
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Fault, Moment, Pangolin, Route
 from dev.toolchain import Toolchain
-from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill_run
+from tests.engine.killing import KILLS, LATEST_KILL, SEED, Victim, after_seconds, kill_run
 from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
@@ -122,7 +122,7 @@ class World:
 def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
     public: PublicStage,
 ) -> None:
-    stage, rng = public.stage, random.Random(15)  # noqa: S311 - nothing secret
+    stage, rng = public.stage, random.Random(SEED + 15)  # noqa: S311 - nothing secret
     # With one tenant, hosts and logins may go within the limit of all turns together.
     stage.settings(tenants="one", maxRemovals=10_000)
     world, hit = World(public, rng), 0
@@ -161,7 +161,7 @@ def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
 def test_no_killed_run_opens_or_loses_a_lock_a_port_a_private_host_or_one_that_it_takes_over(
     public: PublicStage,
 ) -> None:
-    stage, pangolin, rng = public.stage, public.pangolin, random.Random(34)  # noqa: S311
+    stage, pangolin, rng = public.stage, public.pangolin, random.Random(SEED + 34)  # noqa: S311
     kinds = Kinds(
         stage.cluster.api, pangolin, stage.name, f"{stage.name}.example", rng, GENERATIONS
     )

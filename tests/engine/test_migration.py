@@ -12,7 +12,7 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
-from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill_run
+from tests.engine.killing import KILLS, LATEST_KILL, SEED, Victim, after_seconds, kill_run
 from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
@@ -91,7 +91,7 @@ def _operated(public: PublicStage) -> dict[str, str]:
 
 def _moment(public: PublicStage, turn: int) -> Callable[[], bool]:
     """Return when to kill: among the writes, once the objects are forgotten, or at any time."""
-    rng = random.Random(turn)  # noqa: S311 - nothing secret
+    rng = random.Random(SEED + turn)  # noqa: S311 - nothing secret
     if turn % 2 == 0:
         return after_writes(public, rng.randint(1, 2 * HOSTS))
     if turn % 4 == 1:

@@ -56,6 +56,7 @@ def test_two_components_of_the_package_hold_a_dropped_login_and_leave_nothing_be
     assert (public.published, public.register, public.pihole.lines) == ({}, [], list(MANUAL))
 
 
+@pytest.mark.weekly
 def test_a_python_program_changes_to_the_package_and_back_without_a_step(project):
     project.write(two("expose"))
     assert project.up().code == 0
@@ -87,6 +88,7 @@ def test_a_wrong_argument_fails_with_a_plain_message_and_deletes_no_host(project
         assert project.published == {"www": "login", "wiki": "open"}
 
 
+@pytest.mark.weekly
 def test_the_package_takes_groups_charts_and_routes(project):
     stage, folder = project.stage, project.workspace.path
     stage.plane.install_gateway_api()

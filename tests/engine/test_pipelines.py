@@ -16,6 +16,7 @@ from tests.engine.published import SITE, PublicStage, public_stage
 from tests.engine.runner import REMOTE, Runner
 from tests.support.facts import mentions
 from tests.support.forge import WRITER, commit, serving
+from tests.support.weekly import weekly
 
 SSO = "pangolin.ingress.k8s.io/sso"
 
@@ -58,7 +59,7 @@ def passes(runner: Runner, *verbs: str) -> None:
             assert runner.job(verb) == 0, runner.log
 
 
-@pytest.mark.parametrize(("kind", "remote"), [("github", ""), ("gitlab", REMOTE)])
+@pytest.mark.parametrize(("kind", "remote"), [("github", ""), weekly("gitlab", REMOTE)])
 def test_the_first_pull_request_is_green_before_any_secret_is_stored(
     kind: str, remote: str, public: PublicStage, tmp_path: Path
 ) -> None:
@@ -72,7 +73,7 @@ def test_the_first_pull_request_is_green_before_any_secret_is_stored(
         assert (NO_KUBECONFIG in runner.log) == (kind == "github")
 
 
-@pytest.mark.parametrize(("kind", "remote"), [("github", REMOTE), ("gitlab", "")])
+@pytest.mark.parametrize(("kind", "remote"), [weekly("github", REMOTE), ("gitlab", "")])
 def test_a_label_opens_the_reviewed_host_and_no_other(
     kind: str, remote: str, public: PublicStage, tmp_path: Path
 ) -> None:

@@ -34,6 +34,7 @@ def pihole() -> Iterator[PiHole]:
         yield server
 
 
+@pytest.mark.weekly
 def test_on_macos_a_stack_is_deployed_read_and_destroyed(mac: Stage, pihole: PiHole) -> None:
     mac.settings(piholeUrl=pihole.url, piholeTargetIp=IP, targets=["pangolin", "pihole"])
     mac.ingress("web", "www", annotations={"pihole.io/register": "true"})
@@ -52,6 +53,7 @@ def test_on_macos_a_stack_is_deployed_read_and_destroyed(mac: Stage, pihole: PiH
     assert (last.code, mac.identities(), list(pihole.lines)) == (0, {}, []), last.err
 
 
+@pytest.mark.weekly
 def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Stage) -> None:
     mac.ingress("web", "www")
     assert (mac.up().code, list(mac.identities())) == (0, [mac.host("www")])

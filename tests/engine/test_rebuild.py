@@ -18,6 +18,7 @@ from tests.engine.stage import open_stage
 from tests.support.facts import mentions
 from tests.support.hand_made import HandMade
 from tests.support.pangolin_client import client_of
+from tests.support.weekly import weekly
 
 NAME, STACK_ID = "shop", "0123456789abcdef"
 APPS = [f"{way}{number}" for number in range(10) for way in ("own", "controller", "route")]
@@ -129,9 +130,9 @@ def deploy(stage, way):
     ("way", "restored"),
     [
         ("pic", "nothing"),
-        ("pulumi", "register"),
-        ("pulumi", "state"),
-        ("pic", "register and state"),
+        weekly("pulumi", "register"),
+        weekly("pulumi", "state"),
+        weekly("pic", "register and state"),
         ("pulumi", "register and state"),
     ],
 )

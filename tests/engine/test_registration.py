@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from tests.engine.component_project import open_project
 
 PUBLIC = {"PIC_FAST_REGISTRATION": "false"}
@@ -18,6 +20,7 @@ def hosts(state_file):
     }
 
 
+@pytest.mark.weekly
 def test_a_component_that_one_way_has_deployed_shows_no_change_with_the_other(plane, tools):
     with open_project(plane, tools, ("pangolin-api", "pihole")) as project:
         project.write('expose(ingresses=[ingress("web", "www", login=True)])')

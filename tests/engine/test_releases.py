@@ -8,10 +8,17 @@ import pytest
 from tests.engine.deployments import RELEASES, World, restore
 from tests.engine.records import MANUAL
 from tests.support.json_keys import keys
+from tests.support.weekly import weekly
 
 DEPLOYMENTS = sorted(path.parent for path in RELEASES.glob("*/*/state.json"))
 # After two runs the state is today's, so only the oldest marks of each target matter to a destroy.
 DESTROYED = ("r4dd666e-pangolin", "r3025fc0-pangolin-api")
+# Each change is tested against the oldest and the newest release, with each target.
+BETWEEN = ("r3025fc0-pangolin", "r5202fa0c", "re820930e", "r514e0de6")
+CASES = [
+    weekly(it) if it.name.startswith(BETWEEN) and it.name not in DESTROYED else it
+    for it in DEPLOYMENTS
+]
 
 
 def live(world: World):
@@ -36,7 +43,7 @@ def is_kept(before, world: World) -> bool:
     )
 
 
-@pytest.mark.parametrize("folder", DEPLOYMENTS, ids=lambda path: path.name)
+@pytest.mark.parametrize("folder", CASES, ids=lambda path: path.name)
 def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder) -> None:
     with restore(plane, tools, folder) as world:
         stage, before = world.stage, live(world)

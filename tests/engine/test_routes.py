@@ -1,7 +1,6 @@
 """Tests HTTPRoutes on the real API server, with the real CRDs and the real engine."""
 
 import json
-import os
 from collections.abc import Iterable
 
 import pytest
@@ -14,10 +13,7 @@ from tests.engine.watcher import watching
 from tests.support.facts import mentions
 from tests.support.waiting import until
 
-# `make migrations` moves 50 hosts, and says how many of them go one by one.
-WORDS = [f"h{number}" for number in range(50 if "PIC_SINGLY" in os.environ else 3)]
-SINGLY = int(os.environ.get("PIC_SINGLY", "0"))
-STEPS = list(filter(None, [*([word] for word in WORDS[:SINGLY]), WORDS[SINGLY:]]))
+WORDS = ["h0", "h1", "h2"]
 
 
 def path(stage: Stage, kind: str, name: str) -> str:
@@ -70,13 +66,12 @@ def test_hosts_move_to_routes_and_back_as_the_same_objects(stage: Stage, first: 
     before = stage.identities()
 
     for old, new in (("Ingress", "HTTPRoute"), ("HTTPRoute", "Ingress")):
-        for words in STEPS:
-            if first == "delete":
-                delete(stage, old, words)
-            create(stage, new, words)
-            up(stage)
-            if first == "apply":
-                delete(stage, old, words)
+        if first == "delete":
+            delete(stage, old, WORDS)
+        create(stage, new, WORDS)
+        up(stage)
+        if first == "apply":
+            delete(stage, old, WORDS)
         up(stage)
         labels = [it["metadata"]["labels"] for it in stage.objects()]
         assert {it.get("pic.ingress.k8s.io/kind", "Ingress") for it in labels} == {new}

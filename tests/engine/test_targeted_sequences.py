@@ -22,6 +22,7 @@ from tests.support.waiting import until
 
 # `make sequences` sets 5 and 20.
 STACKS, CHANGES = int(os.environ.get("PIC_STACKS", "1")), int(os.environ.get("PIC_CHANGES", "1"))
+FIRST = int(os.environ.get("PIC_SEED", "0"))
 SEQUENCES = 40 if CHANGES > 1 else 20
 # Uids, and the digests in the names of objects.
 IDS = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=-)[0-9a-f]{8}\b")
@@ -127,7 +128,8 @@ def twin(stage: Stage) -> Iterator[Stage]:
         yield other
 
 
-@pytest.mark.parametrize("seed", range(STACKS))
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + STACKS))
+@pytest.mark.weekly
 def test_targeted_passes_end_as_full_ones(stage: Stage, twin: Stage, seed: int) -> None:
     stages, rng = (stage, twin), random.Random(seed)  # noqa: S311 - nothing secret
     tenants = [Tenant(f"s{number}", stages, rng) for number in range(SEQUENCES)]

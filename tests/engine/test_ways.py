@@ -10,6 +10,7 @@ from tests.engine.test_kinds import PREFIX, secret
 from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_server import serve
+from tests.support.weekly import weekly
 
 LOCKED = {"password-secret-ref": "door", "sso": "true"}
 PRIVATE = {"visibility": "private", "sso-roles": "Member"}
@@ -84,7 +85,7 @@ def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unco
     assert (way.unconfirmed, way.row("www")["passwordId"]) == ([], None)
 
 
-@pytest.mark.parametrize("way", ["plain", "component"], indirect=True)
+@pytest.mark.parametrize("way", ["plain", weekly("component")], indirect=True)
 def test_a_block_and_a_host_name_from_the_dashboard_are_repaired_without_a_refresh(way):
     way.ask("www", BLOCK)
     way.ask("shop")
