@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
-from pic.model import serialise
+from pic.model import names, serialise
 from pic.model.plan import FieldChange, LiveResource, Resource, Spec, TunnelRef
 from pic.planning.changes import spec_changes
 
@@ -46,9 +46,12 @@ class OperatorObject(LiveResource):
     def held_spec(self) -> Spec:
         """The live fields that pic owns. To declare the others would make pic their owner."""
         spec, owned = super(OperatorObject, self).held_spec, self.owned  # noqa: UP008 - has slots
-        if not owned:
-            return spec
         http = spec.http
+        # A tenant may have written another namespace's host into it. pic never declares that host.
+        if public_host(spec, self.host) != self.host:
+            http = replace(http, domain_name=None, subdomain=None, domain_id=None)
+        if not owned:
+            return replace(spec, http=http)
         return Spec(
             enabled=spec.enabled if "enabled" in owned else None,
             name=spec.name if "name" in owned else None,
@@ -98,3 +101,16 @@ def _owner_references(owned: Resource | LiveResource) -> list[str]:
     """Return the ownerReferences of a resource as sorted texts, each a name with its uid."""
     # Kubernetes identifies owner references by their uid, so their order is not a difference.
     return sorted(f"{owner.name} ({owner.uid})" for owner in serialise.referenced(owned.owners))
+
+
+def public_host(spec: Spec, full_domain: str) -> str:
+    """Return the public host in the spec, or else the one that the operator reports.
+
+    A spec may name only a subdomain; the operator then adds the organisation's domain.
+    """
+    domain, subdomain = spec.http.domain_name, spec.http.subdomain
+    host = f"{subdomain}.{domain}" if subdomain and domain else domain
+    try:
+        return names.normalise(host or full_domain)
+    except names.UnusableHostError:
+        return ""

@@ -11,7 +11,6 @@ from typing import assert_never
 
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, integer, mapping, string_map, text
-from pic.model import names
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import SOURCE_KINDS
@@ -26,7 +25,7 @@ from pic.model.plan import (
 )
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot.loose import flag
-from pic.snapshot.operator_object import OperatorObject
+from pic.snapshot.operator_object import OperatorObject, public_host
 from pic.snapshot.parse import deletion, identity
 from pic.snapshot.strict import list_field, map_field
 
@@ -66,7 +65,7 @@ def live_resource(body: Raw) -> OperatorObject:
         namespace=namespace,
         name=name,
         uid=text(metadata.get("uid")),
-        host=_host(spec, text(status.get("fullDomain"))),
+        host=public_host(spec, text(status.get("fullDomain"))),
         labels=string_map(metadata.get("labels"), "metadata.labels"),
         owners=tuple(_owners(metadata, namespace)),
         spec=spec,
@@ -114,19 +113,6 @@ def _target(value: object) -> Backend:
         _optional(body.get("pathMatchType")),
         integer(body.get("priority")),
     )
-
-
-def _host(spec: Spec, full_domain: str) -> str:
-    """Return the public host in the spec, or else the one that the operator reports.
-
-    A spec may name only a subdomain; the operator then adds the organisation's domain.
-    """
-    domain, subdomain = spec.http.domain_name, spec.http.subdomain
-    host = f"{subdomain}.{domain}" if subdomain and domain else domain
-    try:
-        return names.normalise(host or full_domain)
-    except names.UnusableHostError:
-        return ""
 
 
 def _owners(metadata: Raw, namespace: str) -> Iterator[Owner]:

@@ -167,3 +167,18 @@ def test_a_run_says_so_when_it_opens_a_host_because_no_limit_is_set():
     assert notice.reason is Reason.OPENED_UNAPPROVED
     assert says(notice.message, HOSTS[0], "pic:tenants", "pic:maxWeakened")
     assert notices(max_weakened=1) == ()
+
+
+@pytest.mark.parametrize("owned", [None, frozenset(), frozenset({"httpConfig.subdomain"})])
+def test_a_held_removal_does_not_declare_a_host_that_a_tenant_has_written_into_it(owned):
+    stack = Stack()
+    stack.up(BEFORE)
+    first, *others = stack.world.live
+    http = replace(first.spec.http, subdomain="other")
+    edited = replace(first, host="other.example.com", spec=replace(first.spec, http=http))
+    stack.world = replace(stack.world, live=(replace(edited, owned=owned), *others))
+
+    assert HOSTS[0] in stack.up(*given_up(BEFORE))
+
+    declared = {it.host: it.spec.http.subdomain for it in stack.plan.resources}
+    assert (declared[HOSTS[0]], declared["other.example.com"]) == (None, "other")
