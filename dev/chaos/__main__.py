@@ -50,8 +50,9 @@ PAUSE_SECONDS, DOWN_SECONDS = 0.15, 2.0
 # After a leader was killed, the next one waits 60 s for the Lease. That needs CHAOS_SECONDS=300.
 LEADER_KILL_SECONDS, KILL_SECONDS = (15.0, 35.0), (5.0, 25.0)
 CUT_SECONDS, BACK_SECONDS = (5.0, 10.0), 20.0
-# The longest time from the last fault to a settled state: the longest backoff, and two runs.
-SETTLE_SECONDS, QUIET_SECONDS = 300.0, 5.0
+# The longest time from the last fault to a settled state. That takes the wait for the Lease, the
+# longest backoff, an approval and several runs. On a busy machine, one run can take 100 s.
+SETTLE_SECONDS, QUIET_SECONDS = 900.0, 5.0
 # What the attacker knows is renewed so often. While the others settle, he attacks more slowly.
 LOOK_SECONDS, SLOW_ATTACK_SECONDS = (0.5, 1.5), (1.0, 3.0)
 SPOIL_SECONDS = (0.2, 2.0)

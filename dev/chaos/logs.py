@@ -53,7 +53,7 @@ def count_held(logs: Path) -> Counter[str]:
 
 
 def crashes(logs: Path) -> list[str]:
-    """Return the lines with which runs have ended in an unexpected error."""
+    """Return the lines with which runs have ended with exit code 1."""
     return [json.dumps(it) for it in _entries(logs) if it.get("exit_code") == CRASHED]
 
 
