@@ -90,7 +90,8 @@ def test_one_run_repairs_what_a_killed_run_leaves(
         before = stage.settled()
         recorder.steps()
 
-        answer = stage.pic("up", PATH=path)
+        # A slow run would print its progress.
+        answer = stage.pic("up", "--quiet", PATH=path)
 
         steps = recorder.steps()
         assert (turn, answer.code, answer.err) == (turn, 0, ""), answer.err
