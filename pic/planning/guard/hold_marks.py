@@ -2,12 +2,13 @@
 
 A limit counts the changes of one run. Without a mark, the approval of one change, or a few new
 hosts, would bring the others under the limit. A mark has the verdict and the setting of its limit,
-such as `weakened:5`, so that it ends when someone changes that setting.
+such as `weakened:5`, so that it ends when someone raises that setting.
 
 The mark `INFERRED` is for a host or record that pic knows only by its marker in the target. Once
 pic has declared it, the register and the state have it, and would otherwise make that guess a fact.
 """
 
+import re
 from collections.abc import Sequence
 
 from pic.model.notices import Verdict
@@ -17,17 +18,29 @@ from pic.planning.guard.subjects import GuardedChange, HostSubjects, RecordSubje
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.settings.parse import Settings, Tenants
 
+_NUMBER = re.compile(r"\d+(?:\.\d+)?(?:e-\d+)?")
+
 
 def is_marked(change: GuardedChange, memory: Memory) -> bool:
     """Say whether an earlier run held the same kind of change of this subject.
 
     That run left a mark such as `weakened:5`, the verdict and its limit, in the entry's `held`. The
-    mark keeps the change held even in a run that is within the limit, until someone changes the
+    mark keeps the change held even in a run that is within the limit, until someone raises the
     limit.
     """
     name, register = change.subject.id, memory.register
     entry = register.hosts.get(name) or register.records.get(name)
-    return entry is not None and _mark(change.verdict, memory.limits.settings) in entry.held
+    current = _mark(change.verdict, memory.limits.settings)
+    if entry is None or not current:
+        return False
+    marks = (it for it in entry.held if it.startswith(f"{change.verdict}:"))
+    return any(not _is_raised(mark, current) for mark in marks)
+
+
+def _is_raised(old_mark: str, new_mark: str) -> bool:
+    """Say whether any number of a limit has grown, as from `removed:5/0.2` to `removed:5/0.5`."""
+    old, new = (map(float, _NUMBER.findall(it)) for it in (old_mark, new_mark))
+    return any(now > before for before, now in zip(old, new, strict=False))
 
 
 def after(
@@ -77,8 +90,7 @@ def _follows_sources(name: str, builder: PlanBuilder) -> bool:
 def _mark(verdict: Verdict, settings: Settings) -> str:
     """Return the mark for a held change: its verdict and its limit, such as `weakened:5`.
 
-    The mark no longer matches once someone changes the limit. The result is empty if the verdict
-    has no limit, or its limit is 0 or unset.
+    The result is empty if the verdict has no limit, or its limit is 0 or unset.
     """
     removal_limit = f"{settings.max_removals}/{settings.max_removal_ratio:g}"
     limits = {

@@ -229,7 +229,8 @@ class Verdicts:
         # A name that its owner has given up is free for any namespace once its reservation ends.
         if change.is_given_up:
             waiting += f" before the reservation ends ({wording.setting('moveAfter')})"
-        return f"this was part of an earlier change that exceeded {limit}, and {waiting}"
+        what = "the removal" if change.verdict is Verdict.REMOVED else "this edit"
+        return f"{what} was part of an earlier change that exceeded {limit}, and {waiting}"
 
     def _retargeted(self) -> Iterator[GuardedChange]:
         """Yield a change for each subject that would lose a backend, a site or its address."""

@@ -1,4 +1,4 @@
-"""What a limit has held stays held until it is approved or undone, or the limit changes."""
+"""What a limit has held stays held until it is approved or undone, or the limit is raised."""
 
 from dataclasses import replace
 
@@ -50,11 +50,20 @@ def with_five_held(fields, changed):
 
 
 @each_limit
-def test_the_others_wait_after_one_approval_until_the_limit_changes(fields, changed, limit):
+def test_the_others_wait_after_one_approval_until_the_limit_rises(fields, changed, limit):
     stack, held = with_five_held(fields, changed)
     register = stack.plan.register
 
     assert (len(held), stack.up(changed), stack.plan.register) == (5, held, register)
+    assert stack.up(changed, **{limit: 6}) == {}
+
+
+@each_limit
+def test_a_lower_limit_releases_nothing(fields, changed, limit):
+    stack, held = with_five_held(fields, changed)
+    stack.up(changed, acknowledge=",".join(held.pop(it) for it in HOSTS[1:-1]))
+
+    assert (len(held), stack.up(changed, **{limit: 4}).keys()) == (1, held.keys())
     assert stack.up(changed, **{limit: 6}) == {}
 
 
