@@ -10,7 +10,17 @@ import pytest
 
 from tests.engine.history_sites import WAYS, open_site
 from tests.histories import choosing, replaying
-from tests.histories.steps import Apply, Create, Delete, Edit, Kill, Lose, RenameHost, Up
+from tests.histories.steps import (
+    NAMESPACES,
+    Apply,
+    Create,
+    Delete,
+    Edit,
+    Kill,
+    Lose,
+    RenameHost,
+    Up,
+)
 from tests.histories.world import World
 from tests.support.weekly import weekly
 
@@ -27,7 +37,8 @@ def test_a_history_breaks_no_invariant(plane, tools, way, seed):
     random = Random(f"{way} {seed}")  # noqa: S311 - it chooses steps
     history = choosing.history(random, STEPS, without=IN_PROCESS)
     with open_site(way, plane, tools) as site:
-        world = replaying.play(World(site), history)
+        # These sites set `pic:namespaces`, so each host behind a proxy needs an approval.
+        world = replaying.play(World(site, namespaces=NAMESPACES), history)
     assert not world.violations, replaying.account(world)
     assert any(it.stack for it in world.referee.records.values()), replaying.account(world)
 

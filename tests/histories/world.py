@@ -69,7 +69,7 @@ class World:
         trace: The steps with what pic has sent and printed.
     """
 
-    def __init__(self, site, *, repeats=False):
+    def __init__(self, site, *, repeats=False, namespaces=()):
         self.site, self.server, self.tenants = site, site.server, Tenants()
         self.referee = Referee(self.server, self.tenants)
         self.logins = Logins(self.tenants, self.referee)
@@ -81,7 +81,7 @@ class World:
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
         self._outages = Outages(site, self.referee, self._registers, self.counts)
-        self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
+        self._settings, self._namespaces = dict(SETTINGS), {"prod": namespaces}
         self._luck, self._copy, self._watchers = None, None, {}
         self.server.watch, site.note = self._heard, lambda line: self.trace.append(f"    {line}")
         site.wrote = lambda: self.referee.wrote(self.server.routes)
