@@ -35,7 +35,8 @@ class GoneBy(StrEnum):
     """Why a host is gone. The guard counts only what pic removed without being told.
 
     PIC: No Ingress asked for it any more.
-    KUBERNETES: Kubernetes deleted its object, together with its Ingress.
+    KUBERNETES: Kubernetes deleted its object, together with its Ingress. A host of the Integration
+        API has no object, so there it means `HostEntry.has_left`.
     OWNER: Its Ingress is disabled, or its namespace is a preview environment.
     ACKNOWLEDGED: A user acknowledged its removal.
     """
@@ -165,6 +166,15 @@ class HostEntry(HostOrPort):
     login_by_default: bool = False
     closed: str = ""
     reopened: bool = False
+
+    @property
+    def has_left(self) -> bool:
+        """Whether it is gone only in that Pangolin had no resource of ours for it any more.
+
+        Someone may have deleted the resource, or have taken it back and kept it online.
+        """
+        # An entry with a hash is a host of the Integration API, which Kubernetes cannot delete.
+        return self.gone_by is GoneBy.KUBERNETES and bool(self.spec_hash)
 
     @property
     def is_blocked_by_guard(self) -> bool:

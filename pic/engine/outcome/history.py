@@ -21,7 +21,7 @@ from pic.engine.outcome.events import host_of, owner_of
 from pic.model.plan import WAS_PRIVATE, FieldChange, Spec
 from pic.model.register import HostEntry
 from pic.planning import changes
-from pic.planning.explain.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
+from pic.planning.explain.past import ADOPTED, AFTER_GAP, Deployment, Happening, What, explained
 from pic.run import provenance
 from pic.snapshot import register
 
@@ -148,8 +148,8 @@ def _explained(happening: Happening, entry: HostEntry | None, *, is_after_gap: b
     """Add why a host went, and the doubt which deployment did something."""
     if is_after_gap and happening.deployment:
         return replace(happening, remark=AFTER_GAP, is_after_gap=True)
-    if entry and entry.gone_by and happening.what is What.REMOVED and not happening.is_record:
-        return replace(happening, remark=REASONS[entry.gone_by], gone_by=entry.gone_by)
+    if entry and happening.what is What.REMOVED and not happening.is_record:
+        return explained(happening, entry)
     return happening
 
 

@@ -11,7 +11,7 @@ from enum import StrEnum
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.plan import FieldChange
-from pic.model.register import AnyEntry, GoneBy, Register
+from pic.model.register import AnyEntry, GoneBy, HostEntry, Register
 
 
 class What(StrEnum):
@@ -67,6 +67,7 @@ class Happening:
         remark: Why it happened, or how pic knows.
         is_record: Whether it is about a DNS record.
         gone_by: Who or what removed the host, if `remark` says so.
+        has_left: Whether pic only found that it no longer had the host, which may still be online.
         is_after_gap: Whether an unread deployment may have done it. `remark` then says so.
         shown: What changed, for a reader: also what was removed, and roles by their names. None
             if `fields` has to do.
@@ -85,6 +86,7 @@ class Happening:
     shown: tuple[FieldChange, ...] | None = field(default=None, compare=False)
     namespaces: tuple[str, ...] = field(default=(), compare=False)
     gone_by: GoneBy | None = field(default=None, compare=False)
+    has_left: bool = field(default=False, compare=False)
     is_after_gap: bool = field(default=False, compare=False)
 
     @property
@@ -122,6 +124,7 @@ class HostHistory:
 REGISTER = "according to the register"
 ADOPTED = "it was already live, and pic adopted it"
 AFTER_GAP = "this deployment or an unread one before it"
+LEFT = "pic no longer found a resource of its own in Pangolin"
 REASONS = {
     GoneBy.PIC: "no Ingress asked for it any more",
     GoneBy.KUBERNETES: "Kubernetes deleted it together with its Ingress",
@@ -168,6 +171,15 @@ def tell(
     )
 
 
+def explained(removal: Happening, entry: AnyEntry) -> Happening:
+    """Return a removal with what its entry in the register says of the cause."""
+    if isinstance(entry, HostEntry) and entry.has_left:
+        return replace(removal, remark=LEFT, has_left=True)
+    if entry.gone_by:
+        return replace(removal, remark=REASONS[entry.gone_by], gone_by=entry.gone_by)
+    return removal
+
+
 def never_made(host: str) -> str:
     """Return the remark on a host whose creation failed, or was skipped."""
     return (
@@ -209,15 +221,7 @@ def _creation_and_removal(creation: Happening, entry: AnyEntry) -> Iterator[Happ
     yield creation
     # `gone` is the time of the removal, and `gone_by` its cause.
     if entry.gone:
-        remark = REASONS[entry.gone_by] if entry.gone_by else REGISTER
-        yield replace(
-            creation,
-            time=entry.gone,
-            what=What.REMOVED,
-            access="",
-            remark=remark,
-            gone_by=entry.gone_by,
-        )
+        yield explained(replace(creation, time=entry.gone, what=What.REMOVED, access=""), entry)
 
 
 def _clock_remarks(deployments: Sequence[Deployment]) -> Iterator[str]:

@@ -87,12 +87,13 @@ def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tup
     sources.
     """
     after = plan.register.hosts if plan.register else {}
-    gone = sorted(host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES)
+    gone = sorted(
+        host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES and not it.has_left
+    )
     # An object that a finalizer keeps, or that someone has taken over, still exists.
     existing = {it.host for it in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
-    # An entry with a hash is a host of the Integration API, which Kubernetes cannot delete.
-    return tuple(entry for entry in entries if entry and not entry.gone and not entry.spec_hash)
+    return tuple(entry for entry in entries if entry and not entry.gone)
 
 
 class _RemovalReasons:

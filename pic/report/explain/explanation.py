@@ -26,7 +26,7 @@ from pic.planning.explain.explanation import (
     PathFact,
     RecordFact,
 )
-from pic.planning.explain.past import REASONS
+from pic.planning.explain.past import LEFT, REASONS
 from pic.planning.explain.steps import LinkResult, is_down, is_shown
 from pic.planning.sources import paths
 from pic.report.advice.reasons import advice_on
@@ -311,7 +311,10 @@ def _unmanaged_record(explained: Explanation) -> str:
 def _since(entry: HostEntry) -> str:
     if entry.gone:
         why = f", because {REASONS[entry.gone_by]}" if entry.gone_by else ""
-        return f"removed at {entry.gone}{why}. The host belonged to namespace {entry.namespace}"
+        end = f"removed at {entry.gone}{why}"
+        if entry.has_left:
+            end = f"not managed since {entry.gone}, when {LEFT}"
+        return f"{end}. The host belonged to namespace {entry.namespace}"
     return f"{entry.since or 'an unknown time'}, according to the register"
 
 

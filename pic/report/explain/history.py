@@ -82,6 +82,8 @@ def rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
 def row(happening: Happening) -> dict[str, str]:
     """Return the cells of one line, by the titles of their columns."""
     what = f"{happening.what} ({happening.access})" if happening.access else happening.what.value
+    if happening.has_left:
+        what = "no longer managed"
     return {
         "TIME": happening.time or "earlier",
         "HOST": f"{happening.host} (DNS)" if happening.is_record else happening.host,
@@ -93,6 +95,8 @@ def row(happening: Happening) -> dict[str, str]:
 
 def _by(happening: Happening) -> str:
     run = _run(happening.deployment) if happening.deployment else ""
+    if happening.has_left:
+        return f"noticed by {run}" if run else ""
     if happening.gone_by is GoneBy.KUBERNETES:
         return f"Kubernetes; noticed by {run}" if run else "Kubernetes"
     # This remark doubts the actor. The others are details.

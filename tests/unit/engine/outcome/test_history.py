@@ -12,9 +12,11 @@ from pic.model.access import Access
 from pic.model.names import BUCKET_TYPE as CONFIG_MAP
 from pic.model.plan import PUBLIC_TYPE, FieldChange
 from pic.model.register import GoneBy, HostEntry
+from pic.model.serialise import UNSETTLED
 from pic.planning.explain.past import (
     ADOPTED,
     AFTER_GAP,
+    LEFT,
     REASONS,
     Deployment,
     Happening,
@@ -215,6 +217,18 @@ def test_a_collected_host_has_its_reason_and_one_that_never_existed_no_row(tmp_p
     assert told.happenings[0].remark == REASONS[GoneBy.KUBERNETES]
     assert says(row(told.happenings[0]).values(), A, "alice")
     assert told.remarks == (never_made(B),)
+
+
+def test_a_host_that_was_taken_back_is_not_said_to_be_deleted(tmp_path: Path) -> None:
+    gone = entry(A, gone=made(2).time, gone_by=GoneBy.KUBERNETES, spec_hash=UNSETTLED)
+    histories.write(tmp_path, 1, wanted(A), counts=FIRST)
+    histories.write(tmp_path, 2, message="pic\n\nActor: alice")
+    amend(tmp_path, 2, gone)
+
+    last = read(tmp_path).happenings[-1]
+
+    assert (last.what, last.remark, last.gone_by) == (What.REMOVED, LEFT, None)
+    assert says(row(last).values(), A, "alice")
 
 
 def test_who_adopts_a_host_has_not_exposed_it(tmp_path: Path) -> None:

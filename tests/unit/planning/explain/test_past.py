@@ -1,6 +1,7 @@
 """Tests how deployments and the register together tell the past."""
 
 from pic.model.register import GoneBy, RecordEntry, Register
+from pic.model.serialise import UNSETTLED
 from pic.planning.explain import past
 from pic.planning.explain.past import REGISTER, Deployment, Happening, HostHistory, What
 from tests.support.memories import entry, register
@@ -29,6 +30,18 @@ def test_without_a_history_the_register_tells_since_when_and_why_a_host_went() -
     ]
     assert told.hosts == {A, B, "c.example.com", "nas.lan"}
     assert (told.deployments, told.since, told.remarks) == (0, "", ())
+
+
+def test_kubernetes_deletes_no_host_of_the_integration_api() -> None:
+    of_operator = entry(A, gone=JUNE, gone_by=GoneBy.KUBERNETES)
+    of_api = entry(B, gone=MAY, gone_by=GoneBy.KUBERNETES, spec_hash=UNSETTLED)
+
+    told = past.tell([], [], register([of_operator, of_api]))
+
+    assert [(it.host, it.remark, it.gone_by, it.has_left) for it in told.happenings[:2]] == [
+        (A, past.REASONS[GoneBy.KUBERNETES], GoneBy.KUBERNETES, False),
+        (B, past.LEFT, None, True),
+    ]
 
 
 def test_the_register_dates_what_is_older_than_the_deployments() -> None:
