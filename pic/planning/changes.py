@@ -9,6 +9,7 @@ part of the changes, so that an acknowledgement covers exactly that.
 
 import hashlib
 import json
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
@@ -42,6 +43,7 @@ from pic.planning.ownership import change_reasons, markers, unconfirmed_writes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.ownership.next_register import changed_buckets
+from pic.planning.sources.paths import as_written, unmarked
 
 
 @frozen
@@ -116,6 +118,45 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
 
 _FIELDS_EXCEPT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
 _TARGET_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
+
+
+def _written_path(backend: Backend) -> str:
+    return as_written(backend.path and unmarked(backend.path), backend.match)
+
+
+# What two backends must share to count as one, the strongest sign first.
+_PAIRING: tuple[Callable[[Backend], object], ...] = (
+    attrgetter("path", "match", "ip", "port"),
+    attrgetter("path", "match"),
+    _written_path,  # pic writes a Prefix as an expression, and the dashboard does not
+    attrgetter("ip", "port"),
+    lambda _: None,
+)
+
+
+def paired(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Backend, ...]:
+    """Return the old backends in such an order that each has the place of its new form.
+
+    Priorities and addresses decide the order of both lists, so a place says nothing about which
+    backend it is. Lists of different lengths are compared as a whole, and keep their order.
+    """
+    if len(new) != len(old):
+        return tuple(old)
+    found: dict[int, Backend] = {}
+    rest = dict(enumerate(old))
+    for key in _PAIRING:
+        keys = {place: key(it) for place, it in enumerate(new) if place not in found}
+        # A backend that fits its own place stays there, so pairing twice changes nothing.
+        for place, wanted in keys.items():
+            if place in rest and key(rest[place]) == wanted:
+                found[place] = rest.pop(place)
+        free: defaultdict[object, list[int]] = defaultdict(list)
+        for place, backend in rest.items():
+            free[key(backend)].append(place)
+        for place, wanted in keys.items():
+            if place not in found and free[wanted]:
+                found[place] = rest.pop(free[wanted].pop(0))
+    return tuple(found[place] for place in range(len(new)))
 
 
 def comparable_json(spec: Spec) -> Json:
@@ -542,5 +583,11 @@ def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
     """Yield each field that the new spec sets to another value than the old spec."""
     if agree(new, old):
         return
-    for path, (value, before) in unequal(comparable_json(new), comparable_json(old), "spec"):
+    aligned = replace(old, targets=paired(new.targets, old.targets))
+    planned = comparable_json(new)
+    found = dict(unequal(planned, comparable_json(aligned), "spec"))
+    if aligned.targets != old.targets and not any(it.startswith("spec.target") for it in found):
+        # A PangolinResource stores the order, so a run that changes only that still writes it.
+        found["spec.targets"] = planned.get("targets"), comparable_json(old).get("targets")
+    for path, (value, before) in found.items():
         yield FieldChange(path, before, value)

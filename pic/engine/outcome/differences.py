@@ -6,7 +6,7 @@ from pic.backend.state import StackState
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping
 from pic.model.plan import FieldChange, Spec
-from pic.planning.changes import spec_changes, unequal
+from pic.planning.changes import paired, spec_changes, unequal
 from pic.snapshot import register
 
 # A state knows roles and users only by their ids, which a spec has behind this sign.
@@ -25,6 +25,8 @@ class Side:
 def between(old: Side, new: Side) -> tuple[FieldChange, ...]:
     """Return the fields that were added, changed or removed."""
     before, after = _readable(old), _readable(new)
+    # Both comparisons must give a backend the same number.
+    before = replace(before, targets=paired(after.targets, before.targets))
     # A comparison covers only the fields of its first side, so what was removed needs a second.
     found = {it.path: it for it in spec_changes(after, before)}
     for it in spec_changes(before, after):

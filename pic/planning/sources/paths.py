@@ -47,6 +47,8 @@ _SLASH_STAR = "/*"
 
 _EXACT, _PREFIX, _REGEX = "exact", "prefix", "regex"
 _SLASH_OR_END, _REST_OF_PATH = "(/|$)", "(/.*)?$"
+# The expressions into which a Prefix is translated.
+_OF_PREFIX = re.compile(r"\^((?:\\\W|[^\\.+*?()|\[\]{}^$])+)(?:\(/\|\$\)|\(/\.\*\)\?\$)")
 
 
 class PathSyntax(Enum):
@@ -152,6 +154,15 @@ def quote(text: str) -> str:
     `re.escape` also quotes characters such as `-`, which would make the paths harder to read.
     """
     return _QUOTED.sub(r"\\\g<0>", text)
+
+
+def as_written(path: str | None, match: str | None) -> str:
+    """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
+    if path is None:
+        return "/"
+    if match == _REGEX and (prefix := _OF_PREFIX.fullmatch(path)):
+        return re.sub(r"\\(.)", r"\1", prefix[1])
+    return path if match in (None, _PREFIX) else f"{path} ({match})"
 
 
 def shown(path: IngressPath) -> str:

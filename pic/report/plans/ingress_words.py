@@ -10,14 +10,13 @@ from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.policy import AccessLevel
-from pic.planning.changes import Update
+from pic.planning.changes import Update, paired
+from pic.planning.sources.paths import as_written
 from pic.report.layout import groups
 from pic.report.plans import tables
 
 ABSENT = "(absent)"
 
-# The expressions into which `pic.planning.sources.paths` translates a Prefix.
-_PREFIX = re.compile(r"\^((?:\\\W|[^\\.+*?()|\[\]{}^$])+)(?:\(/\|\$\)|\(/\.\*\)\?\$)")
 _TARGET = re.compile(r"spec\.targets?(?:\[(\d+)\])?(?:\.(.+))?")
 _ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority"})
 _SSO, _BLOCK = "spec.httpConfig.sso", "spec.httpConfig.blockAccess"
@@ -58,13 +57,7 @@ def sources(owners: Sequence[Owner]) -> str:
 
 def path(backend: Backend) -> str:
     """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
-    if backend.path is None:
-        return "/"
-    if backend.match == "regex" and (prefix := _PREFIX.fullmatch(backend.path)):
-        return re.sub(r"\\(.)", r"\1", prefix[1])
-    return (
-        backend.path if backend.match in (None, "prefix") else f"{backend.path} ({backend.match})"
-    )
+    return as_written(backend.path, backend.match)
 
 
 def address(backend: Backend, namespace: str) -> str:
@@ -174,7 +167,10 @@ def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
         yield f"backend: {before} → {after}"
     elif len(old) != len(new) or any(found[2] is None for found, _ in parts):
         yield from _replaced(host, old, new)
+        if paired(new, old) != old:
+            yield "The backends are put in another order."
     else:
+        old = paired(new, old)
         for index in dict.fromkeys(int(found[1] or 0) for found, _ in parts):
             yield from _rerouted(host, old[index], new[index])
         for found, change in parts:

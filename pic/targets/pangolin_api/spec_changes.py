@@ -10,7 +10,7 @@ from pic.model.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
 from pic.model.plan import FieldChange, HttpConfig, Spec
 from pic.model.serialise import Json
-from pic.planning.changes import comparable_json, unequal
+from pic.planning.changes import comparable_json, paired, unequal
 
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
@@ -32,6 +32,7 @@ def between(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldCh
     if (listed_only and _agrees_with_list(planned, live)) or planned == live:
         return
     new, old = (_comparable(spec, listed_only=listed_only) for spec in (planned, live))
+    old = replace(old, targets=paired(new.targets, old.targets))
     absent = _null_target_fields((*new.targets, *old.targets))
     for path, (value, found) in unequal(_api_json(new, absent), _api_json(old, absent), "spec"):
         yield FieldChange(path, found, value)

@@ -237,6 +237,17 @@ def test_a_list_of_another_length_is_one_change() -> None:
     }
 
 
+def test_targets_are_compared_by_their_paths_and_not_by_their_places() -> None:
+    a, b = (replace(WEB, path=it, match="prefix") for it in ("/a", "/b"))
+    resource = replace(wanted(A), spec=spec(A, a, b))
+
+    def against(*targets: Backend) -> dict[str, tuple[object, object]]:
+        return fields(resource, replace(live(A), spec=spec(A, *targets)))
+
+    assert against(replace(b, port=81), a) == {"spec.targets[1].port": (81, 80)}
+    assert list(against(b, a)) == ["spec.targets"]
+
+
 def test_a_target_that_opens_from_one_path_to_the_whole_host_is_a_change() -> None:
     current = replace(live(A), spec=spec(A, replace(WEB, path="/api", match="prefix")))
 

@@ -13,6 +13,7 @@ from pic.planning.changes import Update
 from pic.planning.sources.paths import translate
 from pic.report.plans import ingress_words
 from pic.snapshot.operator_object import OperatorObject
+from tests.support.wording import says
 
 OWNERS = (Owner("apps", "wiki", "uid-1"),)
 STAMP = "apps/door 1 1"
@@ -75,6 +76,30 @@ def test_a_changed_route_shows_no_expression_and_no_priority(
     old: list[Backend], new: list[Backend], lines: list[str]
 ) -> None:
     assert changed(host(*old), host(*new)) == lines
+
+
+def test_backends_that_change_places_keep_their_paths() -> None:
+    by_hand = [
+        replace(backend(it, "old"), path=it, match="prefix", priority=100)
+        for it in ("/_matrix", "/_synapse/client")
+    ]
+
+    assert changed(host(*by_hand), host(backend("/_synapse/client"), backend("/_matrix"))) == [
+        "backend of /_synapse/client: old:80 → wiki:80",
+        "backend of /_matrix: old:80 → wiki:80",
+    ]
+
+
+def test_a_path_that_moves_past_another_is_one_change() -> None:
+    old, new = host(backend("/bb"), backend("/a")), host(backend("/ccc"), backend("/bb"))
+
+    assert changed(old, new) == ["path: /a → /ccc"]
+
+
+def test_another_order_alone_changes_no_path() -> None:
+    [line] = changed(host(backend("/a"), backend("/b")), host(backend("/b"), backend("/a")))
+
+    assert says(line, "order")
 
 
 def test_a_difference_that_has_no_short_form_is_still_shown() -> None:
