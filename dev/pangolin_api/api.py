@@ -61,8 +61,7 @@ class Api:
             Refusal: It is refused.
         """
         if request.method == "GET" and self.is_public(request):
-            is_document = "openapi" in request.path
-            return Answer(200, document(self._version) if is_document else {"message": "Healthy"})
+            return self._public(request)
         if not request.path.startswith("/v1/"):
             return no_route(request)
         key = self._key(request.authorization)
@@ -71,11 +70,18 @@ class Api:
         for route in self._routes:
             match = route.path.fullmatch(request.path)
             if match and route.method == request.method:
+                if route.action == "listIdps" and not self._installation.licensed:
+                    raise Refusal(403, "No valid licence")
                 self._authorise(key, match[1], match[2])
                 if route.action not in key.actions:
                     raise Refusal(403, "Key does not have permission perform this action")
                 return self._handle(route, match[2], request)
         return no_route(request)
+
+    def _public(self, request: Request) -> Answer:
+        if "openapi" in request.path:
+            return Answer(200, document(self._version, is_enterprise=self._installation.enterprise))
+        return Answer(200, {"message": "Healthy"})
 
     def _handle(self, route: _Route, name: str, request: Request) -> Answer:
         applied = without_fields(request, self.ignored)
@@ -162,6 +168,7 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
     resources, targets = Resources(installation), Targets(installation)
     locks, private = Locks(installation), Private(installation)
     policies = ("GET", "resource/{}/policies", "getResourcePolicy", access.policies)
+    providers = ("GET", "org/{}/idp", "listIdps", listing.own_providers)
     return [
         ("GET", "orgs", "listOrgs", lambda _, __: success({"orgs": sorted(store.orgs)}, "Orgs")),
         ("GET", "org/{}/domains", "listOrgDomains", listing.domains),
@@ -205,4 +212,5 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("GET", "site-resource/{}/(?:users|clients)", "listResourceUsers", private.members),
         ("POST", "site-resource/{}/(?:users|clients)", "setResourceUsers", private.set_members),
         *([policies] if installation.version >= V1_19 else []),
+        *([providers] if installation.enterprise else []),
     ]

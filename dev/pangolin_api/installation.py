@@ -21,4 +21,5 @@ class Installation:
     licensed: bool
     postgres: bool
     raw: bool = True
+    enterprise: bool = False
     midway: Callable[[], None] = lambda: None

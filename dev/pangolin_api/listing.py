@@ -28,6 +28,18 @@ class Listing:
         schema.check_keys(request.query, bodies.OFFSETS)
         return offset_page("idps", list(self._store.providers.values()), request)
 
+    def own_providers(self, org: str, request: Request) -> Answer:
+        """List the identity providers that are linked to it. The total counts all of the server."""
+        schema.check_keys(request.query, bodies.OFFSETS)
+        every = self._store.providers
+        own = [
+            rows.only(row, "idpId", "name", "type", "variant", "tags") | {"orgId": org}
+            for number, row in every.items()
+            if org in self._store.provider_orgs[number]
+        ]
+        own.sort(key=lambda row: row["name"], reverse=True)
+        return offset_page("idps", own, request, total=len(every))
+
     def roles(self, org: str, request: Request) -> Answer:
         """List roles."""
         return self._page("roles", _of(org, self._store.roles.values()), request, rows.role)

@@ -9,11 +9,13 @@ from dev.pangolin_api.profiles import V1_19, V1_22, Version
 from dev.pangolin_api.schema import Fields
 
 
-def document(version: Version) -> Row:
+def document(version: Version, *, is_enterprise: bool = False) -> Row:
     """Return openapi.json, which names no version of Pangolin."""
     paths: Row = {}
     for method, path, operation in _operations(version):
         paths.setdefault(path, {})[method] = operation
+    if is_enterprise:
+        paths["/org/{orgId}/idp"] = {"get": _query(bodies.OFFSETS)}
     return {
         "openapi": "3.0.0",
         "info": {"title": "Pangolin Integration API", "version": "v1"},

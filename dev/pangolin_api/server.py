@@ -77,6 +77,7 @@ class Pangolin:
         version: What it speaks, as one of the constants of `dev.pangolin_api`.
         licensed: Whether its API lets a resource get a shared policy or a wildcard. `Store.attach`
             needs no licence, and a policy that is attached counts without one.
+        enterprise: Whether it is the edition that takes a licence, as a licensed one always is.
         postgres: Whether the flags of its list are booleans from 1.19 on too, and not 0 and 1.
         raw: Whether it allows TCP and UDP resources, as `flags.allow_raw_resources` does.
         alter: Changes each answer before it is sent; see `each_row`.
@@ -91,6 +92,7 @@ class Pangolin:
 
     version: Version = NEWEST
     licensed: bool = False
+    enterprise: bool = False
     postgres: bool = False
     raw: bool = True
     alter: Alter | None = None
@@ -109,7 +111,8 @@ class Pangolin:
         self.site_id = self.store.site(ORG, "Home")
         self.allow(self.key, ORG)
         setup = (self.version, self.dashboard, self.licensed, self.postgres, self.raw)
-        self._api = Api(Installation(self.store, *setup, self._note_gap))
+        is_enterprise = self.enterprise or self.licensed
+        self._api = Api(Installation(self.store, *setup, is_enterprise, self._note_gap))
         self._gaps: list[tuple[Route, ...]] = []
         self._faults = Faults()
         self._change = RLock()

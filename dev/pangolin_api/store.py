@@ -75,6 +75,7 @@ class Store:
         resources: Each row also has the flags of the inline policy.
         inline: The inline policy of each resource.
         own: The columns and rows of each resource that policies have replaced.
+        provider_orgs: The organisations that each identity provider belongs to or has a policy for.
         shared: The shared policies, by their id.
         private: The private resources, each with `siteIds`, `roleIds`, `userIds` and `clientIds`.
         links: The share links.
@@ -92,6 +93,7 @@ class Store:
         self.roles: dict[int, Row] = {}
         self.users: dict[str, Row] = {}
         self.providers: dict[int, Row] = {}
+        self.provider_orgs: dict[int, tuple[str, ...]] = {}
         self.resources: dict[int, Row] = {}
         self.targets: dict[int, Row] = {}
         self.inline: dict[int, Policy] = {}
@@ -203,15 +205,16 @@ class Store:
         }
         return role
 
-    def provider(self, name: str) -> int:
-        """Add an identity provider and return its id. It serves all organisations."""
+    def provider(self, name: str, *orgs: str) -> int:
+        """Add an identity provider that is linked to some organisations, and return its id."""
         number = self.next_id("provider")
+        self.provider_orgs[number] = orgs
         self.providers[number] = {
             "idpId": number,
             "name": name,
             "type": "oidc",
             "variant": "oidc",
-            "orgCount": 0,
+            "orgCount": len(orgs),
             "autoProvision": False,
             "tags": None,
         }
@@ -219,7 +222,7 @@ class Store:
 
     def delete_provider(self, number: int) -> None:
         """Delete an identity provider, and with it each redirect to it."""
-        del self.providers[number]
+        del self.providers[number], self.provider_orgs[number]
         for policy in (*self.inline.values(), *self.own.values(), *self.shared.values()):
             if policy.flags.get("skipToIdpId") == number:
                 policy.flags["skipToIdpId"] = None

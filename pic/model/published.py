@@ -279,6 +279,8 @@ class Published:
         providers: The id of each identity provider by its name, or an empty id if several have
             that name; None if nothing made pic ask.
         providers_unread: Why Pangolin did not list them; empty if it did.
+        own_providers: Those of their names that are known to serve the organisation. A message may
+            show no others. None if Pangolin does not tell which they are.
     """
 
     url: str = ""
@@ -298,6 +300,7 @@ class Published:
     missing_rule_kinds: frozenset[str] = frozenset()
     providers: Mapping[str, str] | None = None
     providers_unread: str = ""
+    own_providers: tuple[str, ...] | None = None
 
     def level(self, resource: ResourceId) -> DetailLevel:
         """Return how much pic has asked about a resource."""

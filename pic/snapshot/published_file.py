@@ -64,6 +64,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         **({} if headers is None else {"responseHeaders": headers}),
         **{_lacks_key(name): True for name in sorted(published.missing_rule_kinds)},
         **({} if published.providers is None else providers),
+        **({} if published.own_providers is None else {"ownProviders": [*published.own_providers]}),
     }
 
 
@@ -116,6 +117,7 @@ def _silent(value: object) -> Unanswered | None:
 
 def _published(body: Raw) -> Published:
     providers = {key: text(it) for key, it in map_field(body, "providers").items()}
+    own_providers = tuple(map(text, list_field(body, "ownProviders")))
     return Published(
         text(body.get("url")),
         text(body.get("org")),
@@ -129,6 +131,7 @@ def _published(body: Raw) -> Published:
         missing_rule_kinds=frozenset(name for name in RULE_KINDS if _lacks_key(name) in body),
         providers=providers if "providers" in body else None,
         providers_unread=text(body.get("providersUnread")),
+        own_providers=own_providers if "ownProviders" in body else None,
     )
 
 

@@ -8,6 +8,7 @@ from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published
 from pic.planning.sources.access_values import ADMIN
+from pic.targets.pangolin_api.client.answers import label
 
 _UNKNOWN = "#"
 _MOST_NAMES = 10
@@ -104,8 +105,16 @@ def provider_problem(access: Access, published: Published | None, host: str) -> 
     if why := published.providers_unread:
         message = f"sso-provider cannot be set, since pic cannot list the identity providers: {why}"
         return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
-    why = "Pangolin has either no identity provider or several with that name"
-    message = _missing("sso-provider", name, why, sorted(published.providers))
+    own = published.own_providers
+    holder = "Pangolin" if own is None else f"organisation {published.org}"
+    why = f"{holder} has either no identity provider or several with that name"
+    message = _missing("sso-provider", name, why, own or ())
+    if own is None and name in published.providers:
+        message = (
+            f"sso-provider names {name}, but Pangolin has several identity providers with that"
+            f' name. Rename yours, or tick "{label("listIdps")}" for the key if the dashboard'
+            " offers it, so that pic searches only those of your organisation"
+        )
     return Problem(Reason.INVALID_ANNOTATION, message, host)
 
 

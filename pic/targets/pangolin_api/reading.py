@@ -16,7 +16,7 @@ from pic.model.published import (
 from pic.model.rule_kinds import NEWER_KINDS
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
-from pic.targets.pangolin_api.client import client, private
+from pic.targets.pangolin_api.client import client, identity_providers, private
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, invalid
 from pic.targets.pangolin_api.client.openapi import Dialect
@@ -61,7 +61,8 @@ def read(
         environment: Holds the key.
         timeouts: How long to wait. None waits as long as a deployment may.
         word: What this Pangolin calls a resource, if pic remembers it. That saves a request.
-        needs: What else to read, by two requests for the members and one for each other need.
+        needs: What else to read, by two requests for the members, up to three for the identity
+            providers, and one for each other need.
 
     Raises:
         PangolinError: It cannot be read completely.
@@ -90,7 +91,8 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
         published = replace(published, members=members(reader))
     if needs.providers:
         try:
-            published = replace(published, providers=reader.providers())
+            found = identity_providers.read(reader)
+            published = replace(published, providers=found.ids, own_providers=found.own)
         except PangolinError as error:
             # Only the hosts that name a provider have to wait.
             published = replace(published, providers={}, providers_unread=str(error))

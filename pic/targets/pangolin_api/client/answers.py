@@ -18,6 +18,7 @@ from pic.targets.pangolin_api.client.errors import (
 
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
 _LACKS_ACTION = "permission"  # a word of the message
+_LACKS_ROOT = "root access"
 _PLAIN_SECRET = re.compile(r"[A-Za-z0-9]{32,}")
 _PIECE = 4  # characters; fewer give nothing away, and occur in ordinary words
 _LONGEST_WORD = 40  # characters; a longer word may be the secret in base64, in hex or as a hash
@@ -26,6 +27,7 @@ _HIDDEN = "[hidden]"
 # The actions that the dashboard does not label with their own words.
 _LABELS = {
     "listOrgDomains": "List Organization Domains",
+    "listIdps": "List IDP",
     "listResourceRoles": "List Allowed Resource Roles",
     "setResourceRoles": "Set Allowed Resource Roles",
     "getResourceWhitelist": "Get Resource Email Whitelist",
@@ -100,6 +102,11 @@ def masked(answer: Answer, secret: str) -> Answer:
 def refuses_route(answer: Answer) -> bool:
     """Say whether the same request would fail for every other resource too."""
     return _lacks_action(answer) or _lacks_route(answer)
+
+
+def needs_root(answer: Answer) -> bool:
+    """Say whether a request was refused because its key is that of one organisation."""
+    return answer.status == 403 and _LACKS_ROOT in message_of(answer)
 
 
 def _lacks_action(answer: Answer) -> bool:
@@ -180,7 +187,7 @@ def lacks(action: str) -> PangolinError:
 def _forbidden(message: str, action: str) -> PangolinError:
     if _LACKS_ACTION in message:
         return lacks(action)
-    if "organization" in message or "root access" in message:
+    if "organization" in message or _LACKS_ROOT in message:
         remedy = (
             f"the key in {wording.api_key()} has no access to this organisation ({message}). Set"
             f" {wording.setting('pangolinOrg')} to the organisation of the key, or use another key"

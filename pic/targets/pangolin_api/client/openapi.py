@@ -29,6 +29,8 @@ class Dialect:
         update: The fields of an update.
         target: The fields of a target; as the other fields, only those need it that write.
         matches: What a rule can look at; empty if the document does not say it.
+        org_providers: Whether it has a list of an organisation's identity providers, which the free
+            edition lacks.
     """
 
     word: str
@@ -36,6 +38,7 @@ class Dialect:
     update: frozenset[str] = frozenset()
     target: frozenset[str] = frozenset()
     matches: frozenset[str] = frozenset()
+    org_providers: bool = False
 
     @property
     def response_headers(self) -> bool:
@@ -67,6 +70,7 @@ def read(document: object, url: str) -> Dialect:
                 _body(paths, one, "post"),
                 _body(paths, f"{one}/target", "put"),
                 frozenset(map(str, _list(match, "enum"))),
+                org_providers="/org/{orgId}/idp" in paths,
             )
     raise invalid(
         f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"

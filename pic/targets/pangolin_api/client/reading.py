@@ -14,7 +14,7 @@ from urllib.parse import quote
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model.access import Asked
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
@@ -141,14 +141,24 @@ class Reader:
         """Return every user."""
         return self._members("users", "listUsers", parse.user)
 
-    def providers(self) -> dict[str, str]:
-        """Return the id of each identity provider by its name; an empty id if several have it."""
-        ids: dict[str, str] = {}
-        for row in self.pages("/idp", "idps", "listIdps", dict, _by_offset):
-            # An annotation cannot begin or end with a space.
-            name = text(row.get("name")).strip()
-            ids[name] = "" if name in ids else text(row.get("idpId"))
-        return ids
+    def server_providers(self) -> Sequence[Raw]:
+        """Return the identity providers of all organisations, which any key may list."""
+        return self.pages("/idp", "idps", "listIdps", dict, _by_offset)
+
+    def org_providers(self) -> Sequence[Raw]:
+        """Return the identity providers that are linked to the organisation."""
+        # The total of this list counts the whole server, so `pages` would never find it complete.
+        # One answer has up to 1,000 rows.
+        return self.rows(f"{self.org_path}/idp", "idps", "listIdps", dict)
+
+    def has_root_key(self) -> bool:
+        """Say whether the key is one of the whole server, by a request that only those may send."""
+        answer = self._ask("/orgs", {"limit": "1"})
+        if answers.needs_root(answer):
+            return False
+        if not answers.refuses_route(answer):
+            answers.data(answer, "GET /orgs", "listOrgs")
+        return True
 
     def resources(self, search: str = "") -> tuple[PublicResource, ...]:
         """Return every resource, ours or not, by a request for each 1,000.

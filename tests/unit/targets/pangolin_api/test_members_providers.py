@@ -8,13 +8,16 @@ from pathlib import Path
 import pytest
 
 from dev.pangolin_api.messages import Answer, Request
+from pic.model.access import Access
 from pic.model.notices import Reason
+from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Published
 from pic.planning.sources.keys import PREFIX
 from pic.run import importing
 from pic.snapshot import published_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.partial import PartialError
+from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.provider import operations
 from tests.support.api import REGISTER_NAMESPACE, ingress
 from tests.support.publishing import HOST, Publisher, publishing
@@ -194,11 +197,37 @@ def test_a_private_host_leaves_the_provider_out(host: Host) -> None:
 
 
 @pytest.mark.parametrize(
-    ("providers", "why"), [(None, ""), ({}, ""), ({"Keycloak": "1"}, ""), ({}, "refused")]
+    ("name", "own"), [("Nobody", ("Ours",)), ("Nobody", None), ("Twice", None)]
 )
-def test_a_snapshot_has_the_providers(providers: dict[str, str] | None, why: str) -> None:
+def test_an_error_names_no_provider_of_another_organisation(
+    name: str, own: tuple[str, ...] | None
+) -> None:
+    providers = {"Ours": "1", "Theirs": "2", "Twice": ""}
+    published = Published(org="home", providers=providers, own_providers=own)
+    access = Access(pass_through=Access().pass_through.updated({SSO_PROVIDER: name}))
+
+    problem = members.provider_problem(access, published, HOST)
+
+    assert problem
+    assert says(problem.message, name, *(own or ()))
+    assert "Theirs" not in problem.message
+
+
+@pytest.mark.parametrize(
+    ("providers", "own", "why"),
+    [
+        (None, None, ""),
+        ({}, (), ""),
+        ({"Keycloak": "1"}, None, ""),
+        ({"Keycloak": "1", "Google": "2"}, ("Google",), ""),
+        ({}, None, "refused"),
+    ],
+)
+def test_a_snapshot_has_the_providers(
+    providers: dict[str, str] | None, own: tuple[str, ...] | None, why: str
+) -> None:
     published = Published("https://api.example.com", "home")
-    published = replace(published, providers=providers, providers_unread=why)
+    published = replace(published, providers=providers, own_providers=own, providers_unread=why)
 
     written = published_file.content(RawSnapshot({}, published=published), frozenset())
 

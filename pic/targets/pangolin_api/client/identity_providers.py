@@ -1,0 +1,67 @@
+"""Finds the identity providers that a host of the organisation can send its visitors to.
+
+On Pangolin Cloud, and on a server that is set up so, a provider serves only the organisations that
+it is linked to. On any other server each provider serves all. No answer says which kind a server
+is, but the dashboard lets an organisation's key list its providers only on the first kind.
+"""
+
+from collections.abc import Iterable, Mapping
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, text
+from pic.targets.pangolin_api.client.errors import (
+    NoRouteError,
+    NotOfferedError,
+    RejectedError,
+    is_not_allowed,
+)
+from pic.targets.pangolin_api.client.reading import Reader
+
+
+@frozen
+class Providers:
+    """The providers that an annotation can name, as `Published` has them.
+
+    Attributes:
+        ids: The id of each by its name; an empty id if several have it.
+        own: The names that certainly serve the organisation; None if Pangolin does not tell.
+    """
+
+    ids: Mapping[str, str]
+    own: tuple[str, ...] | None
+
+
+def read(reader: Reader) -> Providers:
+    """Return the organisation's providers, and those of the server if they may serve it too.
+
+    Raises:
+        PangolinError: A list cannot be read.
+    """
+    # A dialect that pic remembers has only its word, so then only a request tells the edition.
+    if reader.dialect.update and not reader.dialect.org_providers:
+        return _of_free_edition(reader)
+    try:
+        own = _ids(reader.org_providers())
+    except NoRouteError:
+        return _of_free_edition(reader)
+    except RejectedError as error:
+        if not (is_not_allowed(error) or isinstance(error, NotOfferedError)):
+            raise
+        return Providers(_ids(reader.server_providers()), None)
+    # A root key can have the action on both kinds of server.
+    others = _ids(reader.server_providers()) if reader.has_root_key() else {}
+    return Providers(others | own, tuple(sorted(own)))
+
+
+def _of_free_edition(reader: Reader) -> Providers:
+    ids = _ids(reader.server_providers())
+    return Providers(ids, tuple(sorted(ids)))
+
+
+def _ids(rows: Iterable[Raw]) -> dict[str, str]:
+    ids: dict[str, str] = {}
+    for row in rows:
+        # An annotation cannot begin or end with a space.
+        name = text(row.get("name")).strip()
+        ids[name] = "" if name in ids else text(row.get("idpId"))
+    return ids
