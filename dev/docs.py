@@ -37,7 +37,7 @@ _SETTINGS = {
     " hostPolicy",
     "sources": "ingressClasses namespaces sources gateways controllers foreignProtection",
     "pangolin": "readSecrets portPolicy takeOver tunnelClassMapping domains backendScheme"
-    " allowExternalName pangolinCa deepReadHours",
+    " addressPolicy allowExternalName clusterSites pangolinCa deepReadHours",
     "approvals": "tenants maxWeakened maxMoves moveAfter maxRemovals maxRemovalRatio removalWindow"
     " maxRetargeted ephemeral acknowledge",
     "cluster": "clusterId stackId context kubeconfig clusterDomain events ingressStatus adoptFrom",

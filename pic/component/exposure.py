@@ -108,6 +108,8 @@ class Exposure(pulumi.ComponentResource):
         pihole_ca: Input[str | PathLike[str]] | None = None,
         pihole_server_name: Input[str] | None = None,
         pihole_insecure: Input[bool] | None = None,
+        address_policy: Input[Mapping[str, _Names]] | None = None,
+        cluster_sites: _Names | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **others: Never,
     ) -> None:
@@ -152,7 +154,8 @@ class Exposure(pulumi.ComponentResource):
             host_policy: The hosts that each namespace may use. Once it is set, a namespace that it
                 does not list may use none. Allowed: a map from namespace to host patterns such as
                 app.example.com or *.example.com.
-            allow_external_name: Allow backends that are Services of type ExternalName.
+            allow_external_name: Allow every namespace to expose any DNS name and port through a
+                Service of type ExternalName. This never allows an IPv4 address.
             resource_schema: The form of PangolinResource that pic writes. auto follows the
                 installed CRD. Allowed: auto, targets or target.
             path_routing: Set it to trusted if your operator can send the paths of one host to
@@ -276,6 +279,13 @@ class Exposure(pulumi.ComponentResource):
                 the URL. Allowed: a DNS name such as pi.hole.
             pihole_insecure: Accept any certificate from Pi-hole. Whoever can intercept the
                 connection can then read the password.
+            address_policy: The addresses and ports that each namespace may expose through a Service
+                of type ExternalName. See migrating.md. Allowed: a map from namespace to DNS names
+                or IPv4 addresses with their port, such as nas.lan:5000 or 192.168.1.20:80.
+            cluster_sites: The sites that resolve the names of this cluster's Services. There, a
+                take-over may replace a Service's IP address by its name. A site that already has
+                such a name as a target counts without this setting. See migrating.md. Allowed: the
+                niceIds or names of sites, as a list or separated by commas.
             opts: Pulumi's options. The cluster is that of their Kubernetes provider.
             **others: Refused, each with its reason.
 

@@ -226,9 +226,10 @@ class Reason(StrEnum):
     EXTERNAL_NAME_REFUSED = _warning(
         "ExternalNameRefused",
         "The Service has type ExternalName, which could expose any address that the tunnel can "
-        "reach.",
+        "reach. The settings do not allow its address and port in this namespace.",
         lambda: (
-            f"Use a Service with a selector, or set {wording.setting('allowExternalName')} to true."
+            "Use a Service with a selector, or list the address and the port in"
+            f" {wording.setting('addressPolicy')}."
         ),
         Fate.DELETED,
     )

@@ -17,7 +17,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import ServiceBackend
-from pic.settings import ports, readers
+from pic.settings import addresses, ports, readers
 from pic.settings.field import (
     ForeignProtection,
     LogLevel,
@@ -340,7 +340,10 @@ class Settings:
         " may use none.",
     )
     allow_external_name: bool = setting(
-        False, _BOOLEAN, "Allow backends that are Services of type ExternalName."
+        False,
+        _BOOLEAN,
+        "Allow every namespace to expose any DNS name and port through a Service of type"
+        " ExternalName. This never allows an IPv4 address.",
     )
     resource_schema: ResourceSchema = setting(
         ResourceSchema.AUTO,
@@ -760,6 +763,26 @@ class Settings:
         _BOOLEAN,
         "Accept any certificate from Pi-hole. Whoever can intercept the connection can then read"
         " the password.",
+    )
+    address_policy: Mapping[str, tuple[str, ...]] = setting(
+        {},
+        Values(
+            map_of(readers.namespace, list_of(addresses.entry)),
+            "a map from namespace to DNS names or IPv4 addresses with their port, such as"
+            " nas.lan:5000 or 192.168.1.20:80",
+        ),
+        "The addresses and ports that each namespace may expose through a Service of type"
+        " ExternalName. See migrating.md.",
+    )
+    cluster_sites: tuple[str, ...] = setting(
+        (),
+        Values(
+            list_of(readers.single_line),
+            "the niceIds or names of sites, as a list or separated by commas",
+        ),
+        "The sites that resolve the names of this cluster's Services. There, a take-over may"
+        " replace a Service's IP address by its name. A site that already has such a name as a"
+        " target counts without this setting. See migrating.md.",
     )
 
     def reads(self, kind: str) -> bool:

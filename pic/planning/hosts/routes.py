@@ -32,6 +32,7 @@ from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
+from pic.settings import addresses
 from pic.settings.parse import Settings
 
 # The address of a Service is its DNS name, `<service>.<namespace>.svc.<cluster domain>`: the tunnel
@@ -161,33 +162,57 @@ class Resolver:
         self, service: Service, backend: ServiceBackend, scheme: str | None
     ) -> Resolved:
         """Return the address, port and scheme for a backend that names an existing Service."""
-        name, is_external = service.name, service.external
-        address = (
-            self._external_name(service) if is_external else self._address(name, service.namespace)
-        )
+        name = service.name
+        if service.external:
+            return self._of_external_service(service, backend, scheme)
+        port = _find_port(service, backend.port, self.protocol)
+        number = _pod_port(service, port) if service.headless else port.port
+        address = self._address(name, service.namespace)
+        return self._resolved(address, _checked_port(number, name), name, port, scheme)
+
+    def _of_external_service(
+        self, service: Service, backend: ServiceBackend, scheme: str | None
+    ) -> Resolved:
+        """Return the backend behind an ExternalName Service, if the settings allow it."""
+        address = self._external_address(service)
         # An ExternalName Service needs no ports, so a number that it does not list is fine.
-        if is_external and isinstance(backend.port, int) and not _matching(service, backend.port):
+        if isinstance(backend.port, int) and not _matching(service, backend.port):
             port = ServicePort("", backend.port)
         else:
             port = _find_port(service, backend.port, self.protocol)
-        number = _pod_port(service, port) if service.headless and not is_external else port.port
-        return self._resolved(address, _checked_port(number, name), name, port, scheme)
+        number = _checked_port(port.port, service.name)
+        self._check_allowed(service, address, number)
+        return self._resolved(address, number, service.name, port, scheme)
 
-    def _external_name(self, service: Service) -> str:
-        """Return the address of an ExternalName Service, if the settings allow that type."""
-        if not self.settings.allow_external_name:
-            raise BackendError(
-                Reason.EXTERNAL_NAME_REFUSED,
-                f"Service {service.name} has type ExternalName, which could expose any address."
-                f" Use another type, or set {wording.setting('allowExternalName')} to true",
-            )
+    def _external_address(self, service: Service) -> str:
+        """Return the name or the IPv4 address of an ExternalName Service."""
         try:
-            return names.normalise(service.external_name)
+            return addresses.normalise(service.external_name)
         except names.UnusableHostError as error:
             raise BackendError(
                 Reason.BACKEND_INVALID,
                 f"the externalName of Service {service.name} is not usable: {error}",
             ) from error
+
+    def _check_allowed(self, service: Service, address: str, port: int) -> None:
+        """Raise a `BackendError` unless a Service's namespace may expose an address and port."""
+        settings = self.settings
+        entry = f"{address}:{port}"
+        if entry in settings.address_policy.get(service.namespace, ()):
+            return
+        is_name = not addresses.is_ipv4(address)
+        if is_name and settings.allow_external_name:
+            return
+        message = (
+            f"Service {service.name} has type ExternalName, and leads to {entry}. List that for"
+            f" the namespace {service.namespace} in {wording.setting('addressPolicy')}"
+        )
+        if is_name:
+            message += f", or allow every name with {wording.setting('allowExternalName')}"
+        # Releases up to 30c9d64d hold such a host, so an upgrade alone must not delete it.
+        if settings.allow_external_name and not settings.address_policy:
+            raise BackendError(Reason.BACKEND_INVALID, message)
+        raise BackendError(Reason.EXTERNAL_NAME_REFUSED, message)
 
     def _address(self, service: str, namespace: str) -> str:
         """Return the DNS name of a Service inside the cluster."""

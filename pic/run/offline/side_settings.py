@@ -26,7 +26,7 @@ _BEYOND_FILES = frozenset(
     {
         *("targets", "clusterId", "context", "kubeconfig", "stackId", "registerNamespace"),
         *("pangolinUrl", "pangolinOrg", "piholeUrl", "piholeInsecure"),
-        *("adopt", "adoptFrom", "takeOver", "piholeTakeOver", "acknowledge"),
+        *("adopt", "adoptFrom", "takeOver", "clusterSites", "piholeTakeOver", "acknowledge"),
         *("tenants", "maxWeakened", "maxMoves", "moveAfter", "maxRetargeted", "ephemeral"),
         *("maxRemovals", "maxRemovalRatio", "removalWindow"),
     }

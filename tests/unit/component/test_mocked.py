@@ -88,6 +88,22 @@ def test_a_host_has_the_access_that_it_asks_for(annotations, settings, access, p
     assert [it.message for it in caplog.records if it.levelno >= logging.WARNING] == []
 
 
+def test_an_address_is_exposed_only_if_the_policy_lists_it():
+    def program():
+        body = {
+            "metadata": {"annotations": {"pangolin.ingress.k8s.io/tcp-ports": "2222:22, 8443:443"}},
+            "spec": {"type": "ExternalName", "externalName": "192.168.1.20"},
+        }
+        service = pulumi.CustomResource("kubernetes:core/v1:Service", "nas", body)
+        policies = {
+            "port_policy": {"default": ["tcp:2222", "tcp:8443"]},
+            "address_policy": {"default": ["192.168.1.20:22"]},
+        }
+        return pic.Exposure("public", ingresses=[service], **policies, **DIRECT)
+
+    assert list(hosts_of(program)) == ["tcp:2222"]
+
+
 def test_a_service_has_its_ports_and_an_object_gets_the_defaults_of_a_cluster():
     def program():
         body = {

@@ -104,3 +104,45 @@ def test_a_port_that_is_named_after_its_number_is_listed_once() -> None:
 
     with pytest.raises(BackendError, match=r": 80$"):
         resolver.resolve(ServiceBackend("web", 81), "prod", None)
+
+
+def external(address, port, namespace="prod", **settings):
+    """Resolve an ExternalName Service, in a stack that allows `prod` two addresses."""
+    service = Service(namespace, "far", external=True, external_name=address)
+    values = {"address_policy": {"prod": ("192.168.1.20:80", "nas.lan:5000")}, **settings}
+    resolver = Resolver({(namespace, "far"): service}, Settings(**values))
+    return resolver.resolve(ServiceBackend("far", port), namespace, None).target
+
+
+@pytest.mark.parametrize(("address", "port"), [("192.168.1.20", 80), ("NAS.lan.", 5000)])
+def test_a_listed_address_is_passed_on(address, port):
+    assert external(address, port) == Backend(address.lower().rstrip("."), port, "http")
+
+
+@pytest.mark.parametrize(
+    ("address", "port", "namespace"),
+    [
+        ("192.168.1.20", 22, "prod"),
+        ("192.168.1.21", 80, "prod"),
+        ("192.168.1.20", 80, "team"),
+        ("nas.lan", 80, "prod"),
+        ("nas.lan", 5000, "team"),
+    ],
+)
+def test_another_address_port_or_namespace_is_refused(address, port, namespace):
+    with pytest.raises(BackendError) as caught:
+        external(address, port, namespace)
+
+    assert caught.value.problem.reason is Reason.EXTERNAL_NAME_REFUSED
+    assert says(caught.value, f"{address}:{port}", namespace, "pic:addressPolicy")
+
+
+@pytest.mark.parametrize(
+    ("policy", "reason"),
+    [({}, Reason.BACKEND_INVALID), ({"team": ("nas.lan:80",)}, Reason.EXTERNAL_NAME_REFUSED)],
+)
+def test_allowing_every_name_allows_no_address(policy, reason):
+    with pytest.raises(BackendError) as caught:
+        external("192.168.1.20", 80, allow_external_name=True, address_policy=policy)
+
+    assert caught.value.problem.reason is reason
