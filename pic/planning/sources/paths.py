@@ -44,6 +44,9 @@ _UNMATCHABLE = re.compile(r"//|[?#]|%2f|/\.\.?(/|$)", re.IGNORECASE)
 # These characters are rare in paths, and each means something in a pattern.
 _PATTERN_CHARACTER = re.compile(r"[()\[\]*+|^${}]")
 _SLASH_STAR = "/*"
+# Kubernetes accepts only paths that begin with a slash. Any other expression follows this
+# alternative, which matches nothing: `/^|\.php$` stands for `\.php$`.
+FREE_EXPRESSION = "/^|"
 
 _EXACT, _PREFIX, _REGEX = "exact", "prefix", "regex"
 _SLASH_OR_END, _REST_OF_PATH = "(/|$)", "(/.*)?$"
@@ -186,7 +189,11 @@ def _with_priority(path: str, match_type: str, bare_path: str) -> PangolinMatch:
 
 
 def _expression(text: str) -> PangolinMatch:
-    """Return the match for a path that is a regular expression, anchored at the start."""
+    """Return the match for a regular expression, anchored at the start unless it is a free one."""
+    if text.startswith(FREE_EXPRESSION) and text != FREE_EXPRESSION:
+        free = text.removeprefix(FREE_EXPRESSION)
+        _check_syntax(free)
+        return _with_priority(free, "regex", free)
     stem = text.removeprefix("^")
     if not stem.startswith("/"):
         raise UnusablePathError("it must begin with /")
@@ -404,7 +411,8 @@ def _with_unique_router(backend: Backend) -> Backend:
     backend = _as_expression(backend)
     path = backend.path or ""
     mark = hashlib.sha256(path.encode()).hexdigest()[:8]
-    return replace(backend, path=f"^(?:{mark}){{0}}{path.removeprefix('^')}")
+    anchor = "^" if path.startswith("^") else ""
+    return replace(backend, path=f"{anchor}(?:{mark}){{0}}{path.removeprefix('^')}")
 
 
 def _as_expression(backend: Backend) -> Backend:

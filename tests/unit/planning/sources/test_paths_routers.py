@@ -71,3 +71,16 @@ def test_an_expression_with_flags_cannot_be_rewritten(path: str, *, is_dropped: 
 @pytest.mark.parametrize("asked", [("/caf%C3%A9",), (f"{LONG}1", f"{LONG}2")])
 def test_a_probe_finds_the_path_again(asked: tuple[str, ...], kind: PathType) -> None:
     assert served_path(paths.served([target(it, kind) for it in asked])) == asked[0]
+
+
+def test_a_free_expression_reaches_pangolin_without_an_anchor() -> None:
+    assert target(r"/^|\.php$", PathType.IMPLEMENTATION_SPECIFIC).path == r"\.php$"
+
+
+def test_a_free_expression_stays_unanchored_when_its_router_is_made_unique() -> None:
+    asked = [target(f"/^|{LONG}{it}", PathType.IMPLEMENTATION_SPECIFIC) for it in "12"]
+
+    first, second = paths.served(asked)
+
+    assert paths.router_key(first) != paths.router_key(second)
+    assert matches(first, f"/any{LONG}1", f"/any{LONG}2") == [True, False]
