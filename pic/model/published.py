@@ -4,7 +4,7 @@
 `pic.targets.pangolin_api.live` makes live resources of it.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
 from enum import IntEnum
 
@@ -181,6 +181,8 @@ class Detail:
         forwarding: How a report words each setting that changes requests, by Pangolin's field.
         disabled_rules: The rules that are not in force. They are read only if pic sets the rules.
         headers: The headers that the resource sets, whoever has added them.
+        vital_checks: The parts of health checks that no annotation can say, and without which they
+            may fail, by the address, port and path of their target.
     """
 
     enabled: bool
@@ -195,6 +197,7 @@ class Detail:
     forwarding: Mapping[str, str] = field(default_factory=dict)
     disabled_rules: tuple[AccessRule, ...] = ()
     headers: HeaderNames = NO_HEADERS
+    vital_checks: Mapping[tuple[str, int, str | None], Sequence[str]] = field(default_factory=dict)
 
 
 class DetailLevel(IntEnum):

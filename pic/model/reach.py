@@ -7,7 +7,7 @@ may report too much but never too little.
 from collections.abc import Collection, Iterable
 
 from pic.core.frozen import frozen
-from pic.model.ingress import Service
+from pic.model import expressions
 from pic.model.proxies import MatchKind, PathMatch
 
 # Continues a path in a way that no route spells out.
@@ -70,6 +70,7 @@ def _kept(
         if it.backend != route.backend
         and it.match not in ruled_out
         and _may_match(it.match, path)
+        and _may_overlap(it.match, route.match)
         # pic may not know which of two routes wins, but it is the same one if both have stayed.
         and not (route in before and it in after and not it.match.conditional)
     ]
@@ -89,6 +90,23 @@ def _may_match(match: PathMatch, path: str) -> bool:
     if match.kind is MatchKind.ELEMENTS:
         return f"{path}/".startswith(f"{match.path.rstrip('/')}/")
     return match.kind is MatchKind.EXPRESSION or path.startswith(match.path)
+
+
+def _may_overlap(one: PathMatch, other: PathMatch) -> bool:
+    """Say whether a path may exist that both match. `^/(login|logout)` and `/api` have none."""
+    if MatchKind.EXPRESSION not in (one.kind, other.kind):
+        return True
+    first, last = _bounds(one)
+    other_first, other_last = _bounds(other)
+    return first <= other_last and other_first <= last
+
+
+def _bounds(match: PathMatch) -> tuple[bytes, bytes]:
+    """Return two texts between which every matching path lies, in the order of their bytes."""
+    if match.kind is MatchKind.EXPRESSION:
+        return expressions.bounds(match.path)
+    start = match.path.rstrip("/").encode()
+    return start, start + expressions.LAST_BYTE
 
 
 def _surely_matches(route: PathRoute, path: str, known: PathRoute) -> bool:
@@ -112,22 +130,3 @@ def _beats(one: PathRoute, other: PathRoute) -> bool:
 def _rank(match: PathMatch) -> tuple[bool, int]:
     path = match.path.rstrip("/") if match.kind is MatchKind.ELEMENTS else match.path
     return match.kind is MatchKind.EXACT, len(path)
-
-
-def service_at(address: str, services: Iterable[Service]) -> tuple[str, str] | None:
-    """Return the namespace and name of the Service that an address means; None if there is none.
-
-    A name such as `web.shop.svc.cluster.local` speaks for itself, whatever the cluster's domain is.
-    `web.shop`, `web` and an IP address count only if exactly one of `services` has them. Pass no
-    Services for a site outside the cluster, where these mean another machine.
-    """
-    address = address.lower().removesuffix(".")
-    labels = address.split(".")
-    if labels[2:3] == ["svc"]:
-        return labels[1], labels[0]
-    found = [
-        (it.namespace, it.name)
-        for it in services
-        if address in (it.name, f"{it.name}.{it.namespace}", *it.addresses)
-    ]
-    return found[0] if len(found) == 1 else None

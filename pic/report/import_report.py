@@ -5,9 +5,10 @@ them text: a line has no invisible character, and a command quotes its values.
 """
 
 import json
+import re
 import shlex
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, field, replace
 from enum import StrEnum
 
@@ -15,8 +16,9 @@ import yaml
 
 from pic.core import wording
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw
+from pic.core.json_values import Raw, mapping, text
 from pic.core.text import visible
+from pic.model.notices import Ref
 from pic.model.serialise import Json
 
 # With kubectl's own field manager, applying the old manifest again would remove the annotations.
@@ -25,8 +27,21 @@ MANAGER = "pic-import"
 _CAVEATS = {
     "gateways": 'Keep enabled: "false" on the Gateway. Without it, all its routes opt in.',
     "hostPolicy": "hostPolicy names each host, so add every new host there too.",
-    "allowExternalName": "allowExternalName lets any namespace expose all that a site reaches.",
+    "addressPolicy": "Whoever may create an Ingress in a namespace of addressPolicy can expose its"
+    " addresses.",
 }
+# A line of a command is broken after this many characters, where its value allows that.
+_WIDTH = 100
+# The room that a flag with its value usually needs.
+_FLAG_WIDTH = 40
+# The settings that grow with the organisation, and whose readers take line breaks.
+_LISTS = ("takeOver", "hostPolicy", "portPolicy", "addressPolicy", "controllers", "gateways")
+# How many targets of a resource its one line shows.
+_MOST_TARGETS = 2
+_DO_NOT_DELETE = (
+    "Never run kubectl delete -f with this file. It would delete the objects that are marked as",
+    "your own, and take every moved host offline. To go back, see",
+)
 
 
 class Flaw(StrEnum):
@@ -66,10 +81,12 @@ class Entry:
         host: Empty if it has none, as a private range of addresses.
         access: Who gets in, as `AccessMethods.as_json` says it.
         leads_to: Its targets, and the routes of a proxy behind them.
+        level: One word for who gets in, as `pic status` has it.
         partly_read: Whether Pangolin has refused to show a part of it. `access` says why.
         reason: Why it has no proposal; empty if the cluster was not read.
         annotations: The proposed ones, by the title of their object.
         differences: What the move would change.
+        changes: What it would store differently, although visitors get the same.
         warnings: What a deployment would warn about.
         in_dashboard: What it would keep, although no annotation says it.
     """
@@ -83,10 +100,12 @@ class Entry:
     leads_to: Sequence[str]
     flaws: Sequence[Flaw]
     outcome: Movability
+    level: str = ""
     partly_read: bool = False
     reason: str = ""
     annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     differences: Sequence[str] = ()
+    changes: Sequence[str] = ()
     warnings: Sequence[str] = ()
     in_dashboard: Sequence[str] = ()
 
@@ -97,7 +116,9 @@ class Import:
 
     Attributes:
         unread: Why a list of Pangolin, or the cluster, was not read, by the words for it.
-        sites: The sites that pic takes to end in the cluster.
+        sites: The niceIds of the sites that are known to resolve the cluster's names.
+        site_names: The same sites as the dashboard calls them.
+        own_objects: The titles of those `manifests` that only add annotations to a user's object.
         settings: The whole value of each setting that the stack needs, as `--config` takes it.
         further_hosts: The new hosts that `pic up` would expose with or without the proposals.
     """
@@ -108,6 +129,8 @@ class Import:
     manifests: Sequence[Raw] = ()
     settings: Mapping[str, object] = field(default_factory=dict)
     further_hosts: Sequence[str] = ()
+    site_names: Sequence[str] = ()
+    own_objects: Sequence[str] = ()
 
 
 def verdict(found: Import) -> str:
@@ -125,17 +148,67 @@ def _head(found: Import) -> list[str]:
     return [verdict(found), *(f"{part} not read: {why}" for part, why in found.unread.items())]
 
 
-def render_text(found: Import) -> str:
+def render_text(found: Import, *, verbose: bool = False) -> str:
     """Return the verdict and all resources, those with a flaw first."""
     lines = _head(found)
     if "cluster" not in found.unread:
-        lines.append(
-            f"Sites that pic takes to end in this cluster: {', '.join(found.sites) or 'none'}."
-            " To name others, add --site NAME."
-        )
-    for entry in sorted(found.resources, key=_order):
-        lines += ["", *_block(entry)]
+        lines.append(_sites_line(found))
+    entries = sorted(found.resources, key=_order)
+    if verbose:
+        for entry in entries:
+            lines += ["", *_block(entry)]
+    elif entries:
+        lines += _table(entries)
+        lines += [
+            "",
+            "--verbose shows who gets in, the annotations, and what stays in the dashboard.",
+        ]
     return "\n".join(map(visible, lines))
+
+
+def _sites_line(found: Import) -> str:
+    if found.site_names:
+        return f"Sites that resolve this cluster's names: {', '.join(found.site_names)}."
+    return (
+        "No site is known to resolve this cluster's names, so each target keeps its address. If a"
+        " newt runs in the cluster, add --site NAME."
+    )
+
+
+def _table(entries: Sequence[Entry]) -> Iterator[str]:
+    """Yield the resources under a heading for each outcome, with one line and its notes each."""
+    groups: dict[str, list[Entry]] = {}
+    for entry in entries:
+        groups.setdefault(_said(entry), []).append(entry)
+    for said, group in groups.items():
+        yield ""
+        yield f"{said[0].upper()}{said[1:]}:"
+        host_width = max(len(it.host or it.name) for it in group)
+        level_width = max(len(it.level) for it in group)
+        for entry in group:
+            host = entry.host or entry.name
+            yield f"{host:<{host_width}}  {entry.level:<{level_width}}  {_summary(entry)}".rstrip()
+            notes: dict[str, Sequence[object]] = {
+                "who gets in": [entry.access["sentence"]] if entry.partly_read else [],
+                "why not": [entry.reason],
+                "differs": entry.differences,
+                "warning": entry.warnings,
+            }
+            for label, values in notes.items():
+                yield from (f"  {label}: {it}" for it in values if it)
+
+
+def _summary(entry: Entry) -> str:
+    """Return the first targets of a resource, and what a move would store differently."""
+    targets = [it for it in entry.leads_to if not it.startswith("then ")]
+    shown = ", ".join(targets[:_MOST_TARGETS])
+    if len(targets) > _MOST_TARGETS:
+        shown += f", and {len(targets) - _MOST_TARGETS} more"
+    return "; ".join((shown, *entry.changes))
+
+
+def _said(entry: Entry) -> str:
+    return "; ".join(_WORDS[it][0] for it in (*entry.flaws, entry.outcome))
 
 
 def _order(entry: Entry) -> tuple[int, str]:
@@ -144,8 +217,7 @@ def _order(entry: Entry) -> tuple[int, str]:
 
 
 def _block(entry: Entry) -> Iterator[str]:
-    said = "; ".join(_WORDS[it][0] for it in (*entry.flaws, entry.outcome))
-    yield f"{entry.host or entry.name}   {said}"
+    yield f"{entry.host or entry.name}   {_said(entry)}"
     additions = []
     for title, annotations in entry.annotations.items():
         pairs = (f"{_short(key)}={_one_line(it)!r}" for key, it in annotations.items())
@@ -157,6 +229,7 @@ def _block(entry: Entry) -> Iterator[str]:
         "why not": [entry.reason],
         "annotate": additions,
         "differs": entry.differences,
+        "changes": entry.changes,
         "warning": entry.warnings,
         "not in code": [", ".join(entry.in_dashboard)],
     }
@@ -196,18 +269,43 @@ def next_steps(
         lines.append("  - You have a stack already. To add to it, run the import in its project.")
     if found.further_hosts:
         lines.append(f"  - The cluster asks for new hosts too: {', '.join(found.further_hosts)}.")
-    settings = [f"    --config {shlex.quote(f'{key}={it}')}" for key, it in found.settings.items()]
     lines += ["", "To move them, run:"]
     if found.manifests:
-        again = wording.command("import", shlex.join([*flags, "--output", "yaml"]))
-        lines.append(f"  {again} > {file}")
+        again = [shlex.quote(it) for it in (*flags, "--output", "yaml")]
+        lines += _continued([wording.command("import"), *again, ">", file])
         lines.append(f"  kubectl apply --server-side --field-manager {MANAGER} -f {file}")
-    lines += [
-        *(f"{it} \\" for it in (f"  {wording.command('init', named)}", *settings[:-1])),
-        settings[-1],
-        f"  {wording.command('up')} {named}".rstrip(),
-    ]
+    lines.append(f"  {wording.command('init', named)}")
+    for key, value in found.settings.items():
+        lines[-1] += " \\"
+        lines += _setting(key, str(value))
+    lines.append(f"  {wording.command('up')} {named}".rstrip())
     return list(map(visible, lines))
+
+
+def _continued(words: Iterable[str]) -> list[str]:
+    """Return a command in lines that a shell joins again. A flag stays beside its value."""
+    lines = [" "]
+    for word in words:
+        if word.startswith("--") and len(lines[-1]) > _WIDTH - _FLAG_WIDTH:
+            lines[-1] += " \\"
+            lines.append("   ")
+        lines[-1] += f" {word}"
+    return lines
+
+
+def _setting(key: str, value: str) -> list[str]:
+    """Return the flag for a setting. A long list goes on in further lines, inside its quotes."""
+    if key not in _LISTS:
+        return [f"    --config {shlex.quote(f'{key}={value}')}"]
+    lines = [f"{key}="]
+    # Outside of its strings, JSON takes a line break after any comma, and so does a plain list.
+    for item in re.findall(r'(?:"(?:\\.|[^"\\])*"|[^,])+,?', value):
+        if lines[-1] != f"{key}=" and len(lines[-1]) + len(item) > _WIDTH - len("    --config "):
+            lines.append(f"      {item.lstrip()}")
+        else:
+            lines[-1] += item
+    quoted = shlex.quote("\n".join(lines))
+    return f"    --config {quoted}".split("\n")
 
 
 def render_json(found: Import) -> str:
@@ -238,7 +336,21 @@ _Dumper.add_representer(str, _Dumper.represent_str)
 
 
 def render_yaml(found: Import, steps: Sequence[str]) -> str:
-    """Return the manifests, with the verdict and the next steps as comments."""
-    manifests = yaml.dump_all(found.manifests, Dumper=_Dumper, sort_keys=False)
-    head, end = ([f"# {visible(it)}".rstrip() for it in lines] for lines in (_head(found), steps))
-    return "\n".join([*head, manifests, *end])
+    """Return the manifests, with the verdict, a warning and the next steps as comments."""
+    head = _head(found)
+    if found.manifests:
+        way_back = f"{wording.command('help')} migrating#leave-pic-and-keep-the-hosts"
+        head += ["", *_DO_NOT_DELETE, f"  {way_back}"]
+    documents = []
+    for manifest in found.manifests:
+        metadata = mapping(manifest["metadata"], "metadata")
+        about = Ref(text(manifest["kind"]), text(metadata.get("namespace")), text(metadata["name"]))
+        remark = "New"
+        if about.title in found.own_objects:
+            remark = "YOUR OWN OBJECT: this only adds annotations to it"
+        documents.append(f"# {remark}\n{yaml.dump(manifest, Dumper=_Dumper, sort_keys=False)}")
+    return "\n".join([*_comments(head), "", "---\n".join(documents), *_comments(steps)])
+
+
+def _comments(lines: Iterable[str]) -> list[str]:
+    return [f"# {visible(it)}".rstrip() for it in lines]

@@ -5,7 +5,8 @@ settings. A proposal that fails is dropped, and the others are planned again, si
 objects and settings. So what remains was proved together, exactly as it is printed.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from pic.cluster import listing
@@ -26,11 +27,15 @@ from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.pangolin_api.importing import entries, needed_settings, organisation, proposals
 from pic.targets.pangolin_api.importing.comparison import Trial
-from pic.targets.pangolin_api.importing.destinations import Destination, Destinations
+from pic.targets.pangolin_api.importing.destinations import Destination, Destinations, site_title
+from pic.targets.pangolin_api.importing.external_services import ExternalServices
 from pic.targets.pangolin_api.importing.manifests import Objects
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
+from pic.targets.pangolin_api.importing.proxy_addresses import ProxyAddresses
 
 FindControllers = Callable[[Transport, Settings], Sequence[ControllerEntry]]
+# Whoever may write into this namespace may expose its addresses, so it is one of its own.
+EXTERNAL_NAMESPACE = "pic-external"
 
 
 @frozen
@@ -41,7 +46,8 @@ class ImportRequest:
         stack: Empty outside a project.
         stored: The settings of the stack file, before they are parsed.
         given: Those of the command line.
-        sites: The sites that the user says end in the cluster; empty for those of the settings.
+        sites: The sites that resolve the cluster's names by the user's word, with commas.
+        namespace: Where the objects of a host go that leads to no Service.
     """
 
     stack: str
@@ -49,6 +55,7 @@ class ImportRequest:
     given: Mapping[str, object]
     sites: str
     environment: Mapping[str, str] = field(repr=False)
+    namespace: str = EXTERNAL_NAMESPACE
 
     def settings(self, proposed: Mapping[str, object]) -> Settings:
         """Return the settings with some proposed ones, or raise a `SettingsError`."""
@@ -68,10 +75,9 @@ def run(
     settings = request.settings({})
     org = organisation.read(settings, request.environment, progress)
     rows, unread = org.published.resources, dict(org.unread)
-    if request.sites and "sites" not in unread:
-        _check_sites(org.published, request.sites)
-        # This is only for finding Services. As a setting, it would move the hosts of a stack.
-        settings = replace(settings, default_tunnel=request.sites)
+    named_sites = listed_sites(request.sites) if request.sites else ()
+    if "sites" not in unread:
+        _check_sites(org.published, named_sites)
     try:
         transport = listing.connect(settings, request.environment)
         raw, with_proxies = _read_cluster(transport, settings, find_controllers)
@@ -80,27 +86,67 @@ def run(
         outside = Destinations(org.published, Snapshot(), settings)
         return Import([entries.of(org, it, outside.of(it)) for it in rows], unread)
 
-    destinations = Destinations(org.published, readers.assembled(raw), with_proxies)
-    sites = [it.reference for it in org.published.sites if it.id in destinations.sites]
-    if not request.stack and sites:
+    snapshot = readers.assembled(raw)
+    destinations = Destinations(org.published, snapshot, with_proxies, named_sites)
+    if not request.stack:
         # What `pic init` would otherwise ask, and the proof must know.
         first = {
             "pangolinUrl": settings.pangolin_url,
             "pangolinOrg": settings.pangolin_org,
-            "defaultTunnel": ",".join(sites),
+            "defaultTunnel": _default_tunnel(org.published, named_sites, destinations.sites),
             "foreignProtection": "hold",
         }
+        first = {key: value for key, value in first.items() if value}
         request = replace(request, given={**first, **request.given})
-    proof = _Proof(request, org, transport, Objects(raw), destinations.sites)
+    objects = Objects(raw)
+    proxies = ProxyAddresses(org.published, snapshot, with_proxies, objects)
+    is_new = _lacks_namespace(snapshot, request.namespace)
+    external = ExternalServices(request.namespace, snapshot.services or (), is_new=is_new)
+    proof = _Proof(request, org, transport, objects, destinations.sites)
     for row in rows:
-        proof.add(row, destinations.of(row))
-    return replace(proof.result(), unread=unread, sites=sites)
+        proof.add(row, destinations.of(row), proxies, external)
+    known = [it for it in org.published.sites if it.id in destinations.sites]
+    return replace(
+        proof.result(),
+        unread=unread,
+        sites=[it.reference for it in known],
+        site_names=[site_title(org.published, it.id) for it in known],
+    )
 
 
-def _check_sites(published: Published, tunnel: str) -> None:
-    if unknown := [it for it in listed_sites(tunnel) if not published.site_named(it)]:
-        known = ", ".join(it.nice_id for it in published.sites)
-        raise SettingsError([visible(f"there is no site {unknown[0]}. The sites are {known}")])
+def _check_sites(published: Published, named: Iterable[str]) -> None:
+    """Raise a `SettingsError` unless each name is that of exactly one site."""
+    for name in named:
+        found = published.site_named(name)
+        if len(found) == 1:
+            continue
+        problem = f"several sites have the name {name}" if found else f"there is no site {name}"
+        known = ", ".join(f"{it.name} ({it.nice_id})" for it in published.sites)
+        raise SettingsError([visible(f"{problem}. The sites are {known}")])
+
+
+def _default_tunnel(published: Published, named: Sequence[str], known: Collection[int]) -> str:
+    """Return the sites of a new stack: the named ones, or else the one with most targets.
+
+    A site that is `known` to resolve the cluster's names comes first, since a new Ingress needs it.
+    """
+    if not published.sites:
+        return ""
+    if named:
+        return ",".join(site.reference for it in named for site in published.site_named(it))
+    counts = Counter(it.site for row in published.resources for it in row.targets)
+    return max(published.sites, key=lambda it: (it.id in known, counts[it.id])).reference
+
+
+def _lacks_namespace(snapshot: Snapshot, name: str) -> bool:
+    """Say whether a namespace needs a manifest.
+
+    A bare manifest could remove the labels of one that exists. So if pic may not read namespaces,
+    only its own gets one.
+    """
+    if snapshot.namespaces is None:
+        return name == EXTERNAL_NAMESPACE
+    return not any(it.name == name and it.exists for it in snapshot.namespaces)
 
 
 def _read_cluster(
@@ -128,24 +174,31 @@ class _Proof:
         org: organisation.Organisation,
         transport: Transport,
         objects: Objects,
-        sites: Sequence[int],
+        sites: Collection[int],
     ) -> None:
         self._request, self._org, self._transport = request, org, transport
         self._objects, self._sites, self._settings = objects, sites, request.settings({})
         self._entries: dict[int, Entry] = {}
         self._proposals: dict[int, ProposedMove] = {}
 
-    def add(self, row: PublicResource, destination: Destination) -> None:
+    def add(
+        self,
+        row: PublicResource,
+        destination: Destination,
+        proxies: ProxyAddresses,
+        external: ExternalServices,
+    ) -> None:
         """Add a resource, with its proposal if it can have one."""
         entry = self._entries[row.id] = entries.of(self._org, row, destination)
         if entry.outcome is Movability.MANAGED:
             return
         try:
             entries.check_movable(self._org, row, entry, self._settings)
-            proposal = proposals.propose(self._org.live(row), destination, self._settings)
-            self._objects.check_printable(proposal)
+            proxies.check(destination)
+            proposal = proposals.propose(self._org.live(row), destination, self._settings, external)
             # Pangolin has hosts that no setting can name, such as wildcards.
             self._request.settings(needed_settings.of([proposal], self._settings, ()))
+            self._objects.check_printable(proposal)
         except (CannotMoveError, SettingsError) as error:
             self._entries[row.id] = replace(entry, reason=str(error))
         else:
@@ -163,9 +216,12 @@ class _Proof:
             proved = self._prove(Trial(context.plan, context.snapshot, self._sites), after, changed)
             if proved:
                 existing = {it.host for it in self._org.published.resources}
+                manifests = self._objects.manifests(self._edits)
+                own = {it.about for it in self._edits if it.spec is None}
                 return Import(
                     list({**self._entries, **proved}.values()),
-                    manifests=list(self._objects.manifests(self._edits).values()),
+                    manifests=list(manifests.values()),
+                    own_objects=[it.title for it in manifests if it in own],
                     settings={**self._request.given, **settings},
                     further_hosts=sorted(context.plan.hosts - existing),
                 )
@@ -192,7 +248,7 @@ class _Proof:
                 failed[number] = str(error)
         if changed and not failed:
             # The likeliest cause is a new entry for a proxy, for which other objects have waited.
-            suspects = [at for at, it in self._proposals.items() if it.entry or it.is_external]
+            suspects = [at for at, it in self._proposals.items() if it.entry or it.addresses]
             reason = f"its settings would also expose or change {', '.join(changed)}"
             failed = dict.fromkeys(suspects or self._proposals, reason)
         for number, reason in failed.items():

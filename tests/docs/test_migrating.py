@@ -1,31 +1,28 @@
-"""Checks the recipes of the page on moving to pic for a machine outside the cluster."""
-
-import json
+"""Checks the recipe of the page on moving to pic for a machine outside the cluster."""
 
 import pytest
 import yaml
 
 from pic.planning.sources.annotations import PREFIX
-from tests.support.api import REGISTER_NAMESPACE, ingress
-from tests.support.fakes import run_pic
-from tests.support.hand_made import HandMade
+from tests.support.api import ingress
 from tests.support.published_manifests import apply
 from tests.support.publishing import HOST, SITE, publishing
-from tests.support.typed_pages import File, steps
 
-(PRINTER,) = (it.text for it in steps("migrating") if isinstance(it, File))
-NAS = """
-apiVersion: v1
-kind: Service
-metadata: {name: nas, namespace: demo}
-spec: {type: ExternalName, externalName: nas.lan}
-"""
+POLICY = {"demo": ("nas.lan:5000", "192.168.1.20:5000")}
+
+
+def machine(address):
+    metadata = {"name": "nas", "namespace": "demo"}
+    spec = {"type": "ExternalName", "externalName": address}
+    return yaml.safe_dump(
+        {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+    )
 
 
 @pytest.fixture
 def publisher(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    with publishing(tmp_path, allow_external_name=True) as publisher:
+    with publishing(tmp_path, address_policy=POLICY) as publisher:
         publisher.server.store.site("home", "attic")
         yield publisher
 
@@ -47,30 +44,10 @@ def targets(publisher):
     return [(it["siteId"], it["ip"], it["port"]) for it in rows]
 
 
-@pytest.mark.parametrize(
-    ("service", "port", "site", "address"),
-    [
-        ("nas", 5000, SITE, "nas.lan"),
-        ("nas", 5000, "attic", "nas.lan"),
-        ("printer", 80, SITE, "printer.demo.svc.cluster.local"),
-    ],
-)
-def test_the_site_gets_an_address_that_it_can_resolve(publisher, service, port, site, address):
-    apply(publisher, NAS, PRINTER, leading_to(service, port, site))
+@pytest.mark.parametrize("site", [SITE, "attic"])
+@pytest.mark.parametrize("address", ["nas.lan", "192.168.1.20"])
+def test_the_site_gets_the_address_as_it_is_written(publisher, site, address):
+    apply(publisher, machine(address), leading_to("nas", 5000, site))
 
     assert list(publisher.deploy().plan.notices) == []
-    assert targets(publisher) == [(site_id(publisher, site), address, port)]
-
-
-def test_the_import_moves_a_host_of_another_site_once_it_has_a_service(publisher, capsys):
-    attic = site_id(publisher, "attic")
-    made = HandMade.of(publisher.server, targets=[{"siteId": attic, "ip": "nas.lan", "port": 5000}])
-    apply(publisher, NAS)
-    place = ("--pangolin-url", publisher.server.url, "--pangolin-org", "home", "--site", SITE)
-    place += ("--config", f"registerNamespace={REGISTER_NAMESPACE}")
-
-    _, out, _ = run_pic(capsys, "import", *place, "--output", "json", **publisher.environment)
-    apply(publisher, NAS, yaml.safe_dump_all(json.loads(out)["manifests"]))
-    publisher.deploy(take_over=(HOST,))
-
-    assert (publisher.id_of(), targets(publisher)) == (made.id, [(attic, "nas.lan", 5000)])
+    assert targets(publisher) == [(site_id(publisher, site), address, 5000)]

@@ -4,6 +4,7 @@ Everything runs in this process, on the simulated servers of the histories.
 """
 
 import json
+import re
 import shlex
 from dataclasses import dataclass
 
@@ -128,10 +129,11 @@ class Homelab(Site):
         """Do what `kubectl apply --server-side` does. It prunes what it has applied before."""
         for manifest in yaml.safe_load_all(text):
             metadata = manifest["metadata"]
-            key = manifest["kind"], metadata["namespace"], metadata["name"]
+            key = manifest["kind"], metadata.get("namespace", ""), metadata["name"]
             old = self.cluster.objects.get(key)
             if old and LAST_APPLIED not in old["metadata"].get("annotations", {}):
-                annotations = old["metadata"].get("annotations", {}) | metadata["annotations"]
+                annotations = old["metadata"].get("annotations", {})
+                annotations = annotations | metadata.get("annotations", {})
                 metadata = old["metadata"] | metadata | {"annotations": annotations}
                 self.put(*key, old | manifest | {"metadata": metadata})
             else:
@@ -159,6 +161,12 @@ class Homelab(Site):
         self.server.store.resources[number].update(columns)
         self.server.report_health("healthy")
         return self.server.store.resources[number]
+
+    def addresses(self, row):
+        """Return the address and port of each target of a resource."""
+        return [
+            f"{it['ip']}:{it['port']}" for it in self.server.store.targets_of(row["resourceId"])
+        ]
 
     def private(self, word=""):
         """Make a private host; without a subdomain, a private range of addresses."""
@@ -210,7 +218,9 @@ class Homelab(Site):
 def commands(text):
     """Return the words of each command that ends an import, as a shell reads them."""
     lines = [it.removeprefix("#") for it in text.rpartition(", run:\n")[2].splitlines()]
-    return [*map(shlex.split, "\n".join(lines).replace("\\\n", "").splitlines())]
+    script = "\n".join(lines).replace("\\\n", "")
+    # A value in quotes may go on in further lines, which are indented more deeply than a command.
+    return [*map(shlex.split, re.split(r"\n(?! {5})", script))]
 
 
 def _dashed(annotations):

@@ -36,7 +36,7 @@ def add(verbs: common.Verbs) -> None:
         "List every resource of your organisation in Pangolin: who gets in, and where it leads in"
         " the cluster. Logins that visitors skip and forgotten hosts come first. For each resource"
         " that can move to pic, print the manifests and settings, once a plan has shown that access"
-        " and paths stay the same.\n\n"
+        " and paths stay the same. With --verbose, the list has every detail of each.\n\n"
         "This changes nothing, and needs no project. pic reads the key from PANGOLIN_API_KEY. In a"
         " project, pic uses the settings of the stack. Without a cluster, it proposes nothing.",
         f"  {pic} import --pangolin-url https://api.example.com --pangolin-org home\n"
@@ -49,10 +49,20 @@ def add(verbs: common.Verbs) -> None:
         )
     verb.add_argument(
         "--site",
-        default="",
+        action="append",
+        default=[],
         metavar="NAME",
-        help="the site that reaches this cluster, or several with commas (default: those of the"
-        " stack, or a guess)",
+        help="a site whose newt resolves the names of this cluster's Services, or several with"
+        " commas. At other sites, each target keeps its address (default: the sites that already"
+        " have a target NAME.NAMESPACE.svc)",
+    )
+    verb.add_argument(
+        "--namespace",
+        default="",
+        type=common.namespace,
+        metavar="NAME",
+        help="the namespace for the objects of hosts that lead to no Service, such as a machine in"
+        f" the LAN (default: {importing.EXTERNAL_NAMESPACE})",
     )
     verb.add_argument(
         "--output",
@@ -70,7 +80,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         stack = stack_config.only_stack(root, environment)
     stored = stack_config.unparsed_settings(root, stack, ()) or {"targets": "pangolin-api"}
     given = stack_config.overrides(options.config)
-    request = ImportRequest(stack, stored, given, options.site, environment)
+    namespace = options.namespace or importing.EXTERNAL_NAMESPACE
+    sites = ",".join(options.site)
+    request = ImportRequest(stack, stored, given, sites, environment, namespace)
     settings = request.settings({})
     if not (settings.pangolin_url and settings.pangolin_org):
         raise SettingsError(["name your Pangolin with --pangolin-url URL --pangolin-org ID"])
@@ -78,7 +90,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     flags = ["--stack", options.stack] if options.stack else []
     flags += [word for pair in options.config for word in ("--config", pair)]
-    flags += ["--site", options.site] if options.site else []
+    flags += ["--site", sites] if sites else []
+    flags += ["--namespace", options.namespace] if options.namespace else []
     steps = import_report.next_steps(found, flags, options.stack, _new_file(), is_new=not stack)
     if options.output == "json":
         print(import_report.render_json(found))
@@ -86,7 +99,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         print(import_report.render_yaml(found, steps))
     else:
         # The commands are copied, so they are not wrapped.
-        print(screen.wrapped(import_report.render_text(found), sys.stdout), "", *steps, sep="\n")
+        text = import_report.render_text(found, verbose=options.verbose)
+        print(screen.wrapped(text, sys.stdout), "", *steps, sep="\n")
     return 0
 
 

@@ -1,17 +1,20 @@
-"""Finds the take-overs after which strangers would reach more paths or other backends.
+"""Finds the take-overs that would drop a path, or after which strangers would reach more.
 
 In a resource from the dashboard, the targets protect too: it may publish only `/hook` of an
-application. Such a take-over waits as a whole, so its resource stays as foreign as it was.
+application. And a target that no Ingress describes is deleted, although only Pangolin has it. Such
+a take-over waits as a whole, so its resource stays as foreign as it was.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import Part
+from pic.model.reach import PathRoute
 from pic.planning.guard.subjects import GuardedChange, HostSubjects
-from pic.planning.hosts import effective_access, reached
+from pic.planning.hosts import cluster_addresses, effective_access, reached
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership.memory import PlanRequest
@@ -20,28 +23,35 @@ from pic.planning.ownership.memory import PlanRequest
 def with_reach(
     changes: Sequence[GuardedChange], request: PlanRequest, hosts: HostSubjects
 ) -> list[GuardedChange]:
-    """Return the changes that need an approval, with one for each take-over that gains reach.
+    """Return the changes that need an approval, with one for each take-over that shifts reach.
 
     That change replaces all others of its host, and has their reasons. The register has no entry
     for a resource that is not taken over, so it could not keep the approval of only some of them.
     """
     snapshot, found = request.snapshot, list(changes)
+    if not any(it.offered for it in snapshot.live):
+        return found
     virtual_hosts = VirtualHosts(snapshot, request.settings)
+    cluster_sites = cluster_addresses.resolving_sites(snapshot, request.settings.cluster_sites)
     for planned in hosts.planned.values():
         live, host = hosts.current(planned), hosts.with_history(planned)
         if not (live and live.offered and host and snapshot.published):
             continue
-        if not _admits_strangers(planned, live):
-            continue
         detail = snapshot.published.detail(live.pangolin_id)
-        routes = reached.gained(detail, planned, snapshot, virtual_hosts.at(planned))
-        if not routes:
+        virtual_host = virtual_hosts.at(planned)
+        routes = reached.compare(detail, planned, snapshot, virtual_host, cluster_sites)
+        gained = _listed(routes.gained, planned) if _admits_strangers(planned, live) else ""
+        dropped = _listed(routes.dropped, planned)
+        if not gained and not dropped:
             continue
-        named = {f"{host.id if host.port else it.match.path} to {it.backend}" for it in routes}
-        listed = ", ".join(sorted(named))
-        reason = f"the take-over would newly send {listed}"
-        if detail is None:
-            reason = f"pic could not read the old targets, and the take-over would send {listed}"
+        listed = f"{gained} without {dropped}".strip() if dropped else gained
+        reason = _reason(gained, dropped, is_read=detail is not None)
+        every_site = [it.id for it in snapshot.published.sites]
+        if reached.compare(detail, planned, snapshot, virtual_host, every_site) == ([], []):
+            reason += (
+                ". Its targets lead there already if their site resolves the cluster's names, which"
+                f" {wording.setting('clusterSites')} can say"
+            )
         # The held change has no other row, and its approval deploys the take-over at once.
         if planned.losses:
             reason += f". The host would lose {', '.join(planned.losses)}"
@@ -61,6 +71,24 @@ def with_reach(
             )
         )
     return found
+
+
+def _reason(gained: str, dropped: str, *, is_read: bool) -> str:
+    """Return why a take-over waits. `is_read` says whether pic has read the old targets."""
+    if not is_read:
+        return f"pic could not read the old targets, and the take-over would send {gained}"
+    effects = []
+    if gained:
+        effects.append(f"newly send {gained}")
+    if dropped:
+        effects.append(f"drop the path {dropped}")
+    return f"the take-over would {', and '.join(effects)}"
+
+
+def _listed(routes: Iterable[PathRoute], planned: Resource) -> str:
+    """Return routes as a reason names them, such as `/api to web.shop:80`."""
+    named = {f"{planned.host if planned.port else it.match.path} to {it.backend}" for it in routes}
+    return ", ".join(sorted(named))
 
 
 def _admits_strangers(planned: Resource, live: LiveResource) -> bool:

@@ -1,4 +1,4 @@
-"""Says what visitors would newly reach if a resource in Pangolin got the planned targets. No I/O.
+"""Says what visitors would newly reach, or lose, if a resource got the planned targets. No I/O.
 
 It turns Pangolin's targets, and the routes of a proxy behind them, into the values that
 `pic.model.reach` compares. A backend is named as a report shows it, such as `web.shop:80`.
@@ -7,17 +7,21 @@ It turns Pangolin's targets, and the routes of a proxy behind them, into the val
 import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
+from typing import NamedTuple
 
 from pic.model import names, reach
 from pic.model.backends import Backend
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import Resource, Snapshot
+from pic.model.ports import Port
 from pic.model.proxies import MatchKind, PathMatch, Reference
 from pic.model.published import Detail, Published
 from pic.model.reach import PathRoute
+from pic.planning.hosts import cluster_addresses
 from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, of_traefik
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.sources import paths
+from pic.planning.sources.access_values import STRIP
 
 # Pangolin's priority of a target without a path. For one with a path, it means "not given".
 _UNSET = 100
@@ -27,32 +31,66 @@ _ENDINGS = {"(/|$)": MatchKind.ELEMENTS, "$": MatchKind.EXACT, "": MatchKind.PRE
 _LITERAL = re.compile(r"\^((?:[\w/~%-]|\\\W)+)(\(/\|\$\)|\$|)")
 
 
-def gained(
-    live: Detail | None, planned: Resource, snapshot: Snapshot, virtual_host: VirtualHost | None
-) -> list[PathRoute]:
-    """Return the routes by which a planned host leads where its live resource does not.
+class Comparison(NamedTuple):
+    """How the paths of a planned host differ from those of its live resource.
+
+    Attributes:
+        gained: The planned routes that lead where the live resource does not.
+        dropped: The live routes whose path is gone, and whose backend may not get its requests.
+    """
+
+    gained: list[PathRoute]
+    dropped: list[PathRoute]
+
+
+def compare(
+    live: Detail | None,
+    planned: Resource,
+    snapshot: Snapshot,
+    virtual_host: VirtualHost | None,
+    cluster_sites: Collection[int],
+) -> Comparison:
+    """Return the routes that a host would gain and drop.
 
     Args:
         live: The settings of the live resource. If pic has not read them, all routes count as new.
         planned: The host as its sources ask for it.
         snapshot: Has the Services and Pangolin's sites.
         virtual_host: What the planned backend serves, if that is a proxy.
+        cluster_sites: The ids of the sites that resolve the cluster's names.
     """
-    published, tunnel = snapshot.published or Published(), planned.spec.tunnel
+    published = snapshot.published or Published()
+    tunnel = planned.spec.tunnel
     sites = [it.id for it in published.sites_of(tunnel.sites if tunnel else ())]
     targets = [replace(it, site=site) for site in sites or [0] for it in planned.spec.targets]
-    before = of_targets(live.targets if live else (), snapshot, sites)
+    before = of_targets(live.targets if live else (), snapshot, cluster_sites, planned.port)
+    after = of_targets(targets, snapshot, cluster_sites, planned.port)
+    dropped = _dropped(before, after)
+    if virtual_host is None:
+        return Comparison(_gained(before, after), dropped)
+
+    served = list(_of_proxy(virtual_host, snapshot))
+    # The proxy takes every path, so only its own routes say whether it has the old ones.
+    proxies = {it.backend for it in after}
+    direct = [it for it in as_meant(before, served) if it.backend not in proxies]
+    dropped = [it for it in _dropped(before, served) if it in direct]
     # With another Host header, the proxy has served other routes than those of this host.
-    if (
-        virtual_host
-        and live
-        and live.access.pass_through.get(HOST_HEADER) not in ("", planned.host)
-    ):
+    if live and live.access.pass_through.get(HOST_HEADER) not in ("", planned.host):
         before = []
-    found = _gained(before, of_targets(targets, snapshot, sites))
-    if not found or virtual_host is None:
+    return Comparison(_gained_through_proxy(before, after, served, snapshot), dropped)
+
+
+def _gained_through_proxy(
+    before: Collection[PathRoute],
+    after: Collection[PathRoute],
+    served: Collection[PathRoute],
+    snapshot: Snapshot,
+) -> list[PathRoute]:
+    """Return the new routes of a host whose targets `after` lead to a proxy, which has `served`."""
+    found = _gained(before, after)
+    if not found:
         return found
-    proxy, served = found[0].backend, list(_of_proxy(virtual_host, snapshot))
+    proxy = found[0].backend
     # The proxy may have routes that pic cannot read.
     if not any(it.kind in KINDS for it in snapshot.all_unreadable):
         found = []
@@ -61,6 +99,20 @@ def gained(
         known = [replace(it, backend=backend) if it.backend == proxy else it for it in before]
         found += [it for it in _gained(known, served) if it.backend == backend]
     return found
+
+
+def _dropped(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+    """Return the old routes whose path `after` lacks, unless another path has their backend."""
+    kept = {_spelt(it.match) for it in after}
+    lost = reach.gained(after, as_meant(before, after))
+    return [it for it in lost if _spelt(it.match) not in kept]
+
+
+def _spelt(match: PathMatch) -> tuple[MatchKind, str]:
+    """Return what makes two matches one path. All prefixes of one path count as the same."""
+    if match.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS):
+        return MatchKind.PREFIX, match.path.rstrip("/")
+    return match.kind, match.path
 
 
 def as_meant(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
@@ -84,32 +136,46 @@ def _gained(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[P
 
 
 def of_targets(
-    targets: Iterable[Backend], snapshot: Snapshot, cluster_sites: Collection[int]
+    targets: Iterable[Backend],
+    snapshot: Snapshot,
+    cluster_sites: Collection[int],
+    public_port: Port | None = None,
 ) -> list[PathRoute]:
     """Return the routes that Pangolin makes of some targets, each of which has its site.
 
-    `cluster_sites` are the sites that end in the cluster. Elsewhere, a short name or an IP address
-    is no Service.
+    `cluster_sites` are the sites that resolve the cluster's names. Elsewhere, a short name or an IP
+    address is no Service. `public_port` is that of a resource that is no HTTP host.
     """
     # The targets of one path share a router, which has the highest of their priorities.
     routers: dict[object, list[Backend]] = {}
-    for it in targets:
-        if it.enabled:
-            routers.setdefault((it.path, it.match, it.rewrite, it.rewrite_type), []).append(it)
+    for it in filter(is_served, targets):
+        routers.setdefault((it.path, it.match, it.rewrite, it.rewrite_type), []).append(it)
     routes, published = [], snapshot.published or Published()
     site_names = {it.id: it.nice_id for it in published.sites}
     for same in routers.values():
-        match, priority = _match(same[0]), max(map(_priority, same))
+        match, priority = match_of(same[0]), max(map(_priority, same))
         for target in same:
-            services = snapshot.services if target.site in cluster_sites else ()
-            backend = f"{target.ip}:{target.port} at site {site_names.get(target.site)}"
-            if service := reach.service_at(target.ip, services or ()):
+            service = cluster_addresses.named_service(target.ip)
+            if not service and target.site in cluster_sites:
+                found = cluster_addresses.endpoint_of(target, snapshot.services or (), public_port)
+                service = (found.service.namespace, found.service.name) if found else None
+            backend = f"{target.ip.lower()}:{target.port} at site {site_names.get(target.site)}"
+            if service:
                 backend = _service_name(*service, target.port)
             routes.append(PathRoute(match, backend + _rewrite(target, match), priority))
     return routes
 
 
-def _match(target: Backend) -> PathMatch:
+def is_served(target: Backend) -> bool:
+    """Say whether Pangolin makes a route of a target. It skips one with half of a rewrite."""
+    if not target.enabled:
+        return False
+    if not (target.path and target.match):
+        return not (target.rewrite or target.rewrite_type)
+    return target.rewrite_type == STRIP or bool(target.rewrite) == bool(target.rewrite_type)
+
+
+def match_of(target: Backend) -> PathMatch:
     """Return the paths that Pangolin sends to a target."""
     if not (target.path and target.match):
         return EVERY_PATH
@@ -136,14 +202,19 @@ def _rewrite(target: Backend, match: PathMatch) -> str:
 
     The dashboard and pic spell the replacement of a prefix differently, and get the same words.
     """
-    if not target.rewrite_type:
+    new = target.rewrite
+    # Without a replacement, Pangolin does not even strip a prefix.
+    if not (new and target.rewrite_type):
         return ""
-    # A prefix is stripped without a replacement too.
-    new = target.rewrite or "/"
+    if target.rewrite_type != "regex":
+        new = f"/{new.removeprefix('/')}"
     if match.kind is MatchKind.ELEMENTS:
         keeps_rest = new == "/" or new.endswith("$1")
+    elif target.match == "regex":
+        # Only the text that matches is replaced.
+        keeps_rest = match.kind is MatchKind.PREFIX
     else:
-        keeps_rest = target.match == "prefix" and target.rewrite_type in ("prefix", "stripPrefix")
+        keeps_rest = target.match == "prefix" and target.rewrite_type in ("prefix", STRIP)
     if keeps_rest:
         new = f"{new.removesuffix('$1').rstrip('/')}/…"
     return f" ({match.path.rstrip('/')}/ becomes {new})"

@@ -195,6 +195,9 @@ def _replaced(host: Resource, old: Sequence[Backend], new: Sequence[Backend]) ->
 
 def _rerouted(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
     before, after = address(old, host.namespace), address(new, host.namespace)
+    if old.ip != new.ip and not services_at([old.ip]):
+        # Beside another address, the short name of a Service would read as a bare host name.
+        after = after.replace(_bare(new, host), f"{new.ip}:{new.port}")
     if path(old) != path(new) and before != after:
         yield from _replaced(host, [old], [new])
     elif path(old) != path(new):

@@ -151,6 +151,11 @@ def _detail(live: model.Live, asked: Access) -> Detail:
     words = forwarding.of(fields, is_port=bool(live.port))
     if any(targets.has_own_request(it.fields) for it in live.targets):
         words[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"
+    vital_checks = {}
+    for target in live.targets:
+        if parts := targets.vital_parts(target.fields):
+            backend = targets.backend_of(target.fields)
+            vital_checks[backend.ip, backend.port, backend.path] = parts
     return Detail(
         live.flag(model.ENABLED) is not False,
         live.flag(model.SSO),
@@ -162,6 +167,7 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         role_ids=live.roles,
         user_ids=live.users,
         forwarding=words,
+        vital_checks=vital_checks,
         disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
         headers=forwarding.headers_of(fields),
     )

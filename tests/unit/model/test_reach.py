@@ -3,9 +3,8 @@ import re
 
 import pytest
 
-from pic.model.ingress import Service
 from pic.model.proxies import MatchKind, PathMatch
-from pic.model.reach import PathRoute, gained, service_at
+from pic.model.reach import PathRoute, gained
 
 KINDS = {
     "=": MatchKind.EXACT,
@@ -48,6 +47,10 @@ def routes(text):
         ("/admin a 50, / b 100", "/admin a, / b", "/admin a"),
         ("/admin a 50, / b 100", "/ b", ""),
         ("?/ a", "?/ a", "?/ a"),
+        # Their order does not matter if no request matches both.
+        ("/api a 113, ~^/(in|out) b 112", "/api a 110, ~^/(in|out) b 120", ""),
+        ("/api a 113, ~^/(in|a) b 112", "/api a 110, ~^/(in|a) b 120", "~^/(in|a) b 120"),
+        ("/api a 113, ~^/in|out b 112", "/api a 110, ~^/in|out b 120", "~^/in|out b 120"),
     ],
 )
 def test_a_route_is_gained_if_a_request_had_no_answer_or_another_backend(before, after, expected):
@@ -56,7 +59,7 @@ def test_a_route_is_gained_if_a_request_had_no_answer_or_another_backend(before,
 
 PATHS = ("/", "/a", "/a/", "/ab", "/a/b", "/b")
 REQUESTS = {path + rest for path in PATHS for rest in ("", "/", "x", "/x")}
-EXPRESSIONS = ("/a.*", ".*x")
+EXPRESSIONS = ("/a.*", ".*x", "^/a/.*", "^/(b|ab).*", "^/b|.*x")
 
 
 def winners(table, request, rank_of_expressions, has_header):
@@ -117,37 +120,3 @@ def test_no_gain_is_missed_among_expressions_conditions_and_priorities():
         real = really_gained(before, after, chance.choice((-1, 2, 100)))
 
         assert real <= set(gained(before, after)), (before, after)
-
-
-SERVICES = (
-    Service("shop", "web", addresses=("10.96.0.7",)),
-    Service("shop", "db"),
-    Service("wiki", "db"),
-)
-
-
-@pytest.mark.parametrize(
-    "address",
-    [
-        "web",
-        "web.shop",
-        "web.shop.svc",
-        "web.shop.svc.cluster.local",
-        "web.shop.svc.k8s.example",
-        "Web.Shop.svc.cluster.local.",
-        "10.96.0.7",
-    ],
-)
-def test_each_spelling_of_a_service_means_that_service(address):
-    assert service_at(address, SERVICES) == ("shop", "web")
-
-
-@pytest.mark.parametrize("address", ["db", "web.lan", "web.shop.example.com", "10.96.0.8", ""])
-def test_an_ambiguous_or_unknown_address_means_no_service(address):
-    assert service_at(address, SERVICES) is None
-
-
-def test_outside_the_cluster_only_the_full_name_means_a_service():
-    found = [service_at(it, ()) for it in ("web", "10.96.0.7", "web.shop.svc")]
-
-    assert found == [None, None, ("shop", "web")]

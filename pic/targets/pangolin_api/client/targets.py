@@ -14,6 +14,7 @@ from pic.targets.pangolin_api.client.model import LiveTarget
 
 DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
 DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check without one
+_DEFAULT_TIMEOUT = 5  # seconds, in newt
 NOWHERE = "closed.invalid"  # no DNS has this name
 _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
@@ -103,6 +104,9 @@ def _body(backend: Backend) -> Raw:
 
 def backend_of(fields: Raw) -> Backend:
     """Return the backend that a live target is."""
+    # Pangolin strips a prefix with an empty replacement as it does with `/`, but not with null.
+    if fields.get("rewritePathType") == "stripPrefix" and fields.get("rewritePath") == "":
+        fields = {**fields, "rewritePath": "/"}
     if fields.get("hcEnabled") is not True:
         return backends.from_json(fields, None)
     return backends.from_json(fields, health_of(fields) if is_checked(fields) else CHECK_UNKNOWN)
@@ -124,6 +128,32 @@ def has_own_request(fields: Raw) -> bool:
     body = _health(backend, backend.health) if backend.health else {}
     names = ("hcHostname",) if _is_tcp_check(fields) else ("hcHostname", "hcScheme", "hcMethod")
     return bool(body) and any(_value(fields, it) not in (None, body[it]) for it in names)
+
+
+def vital_parts(fields: Raw) -> list[str]:
+    """Return the parts of a live check that no annotation can say, and without which it may fail.
+
+    Pangolin takes a target out of its pool if the check fails.
+    """
+    if not is_checked(fields):
+        return []
+    address = text(fields.get("ip")).lower()
+    timeout = integer(fields.get("hcTimeout")) or _DEFAULT_TIMEOUT
+    parts = {
+        "host name": text(fields.get("hcHostname")).lower() not in ("", address),
+        "long timeout": timeout > _DEFAULT_TIMEOUT,
+    }
+    if fields.get("hcMode") != "tcp":
+        scheme = "https" if fields.get("method") == "https" else "http"
+        expects_redirect = text(fields.get("hcStatus")).startswith("3")
+        parts |= {
+            "scheme": (text(fields.get("hcScheme")) or "http") != scheme,
+            "method": text(fields.get("hcMethod")) not in ("", "GET", "HEAD"),
+            "headers": fields.get("hcHeaders") not in (None, "", "[]", []),
+            "TLS server name": bool(fields.get("hcTlsServerName")),
+            "expected redirect": expects_redirect and not fields.get("hcFollowRedirects"),
+        }
+    return [part for part, has_it in parts.items() if has_it]
 
 
 def _health(target: Backend, health: HealthCheck) -> Raw:

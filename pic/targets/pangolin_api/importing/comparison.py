@@ -1,13 +1,15 @@
 """Says what a plan that takes over a resource would change for its visitors. No I/O.
 
 It asks the functions that the guard asks, but in both directions: a host must neither open nor
-close by its move.
+close by its move. Then it compares each target with the one that pic would write.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
+from pic.core.text import enumerated
 from pic.model import reach
 from pic.model.backends import Backend
 from pic.model.notices import Level
@@ -18,13 +20,23 @@ from pic.model.widening import widenings
 from pic.planning.hosts import reached
 from pic.report.import_report import Entry, Movability
 from pic.targets.pangolin_api import forwarding, sites, take_over
+from pic.targets.pangolin_api.importing import routers
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, ProposedMove
+
+_NO_HTTPS = "HTTPS stays switched off, which pic status reports as an error"
+
+
+class _Change(NamedTuple):
+    """Something that pic would store differently. Only a noticeable one makes a host unequal."""
+
+    words: str
+    is_noticeable: bool = True
 
 
 class Trial:
     """A plan with some proposals in it.
 
-    `cluster_sites` has the ids of the sites at which a short name or an address means a Service.
+    `cluster_sites` has the ids of the sites that resolve the cluster's names.
     """
 
     def __init__(self, plan: Plan, snapshot: Snapshot, cluster_sites: Collection[int]) -> None:
@@ -58,38 +70,107 @@ class Trial:
             raise CannotMoveError(
                 live.refusal or ". ".join(warnings) or "pic would not take it over"
             )
-        differences = [*_of_access(live.policy, planned), *self._of_reach(live, planned)]
+        found = [*self._of_targets(live, planned), *_of_options(live, planned)]
+        differences = [*_of_access(live.policy, planned)]
+        differences += [it.words for it in found if it.is_noticeable]
         differences += [f"it loses {it}" for it in planned.losses]
-        for option, value in planned.spec.access.pass_through.items():
-            if (old := live.spec.access.pass_through.get(option)) and old != value:
-                differences.append(f"{option.title} changes from {old} to {value}")
+        changes = [it.words for it in found if not it.is_noticeable]
+        detail = self._published.detail(live.pangolin_id)
+        if detail and "ssl" in detail.forwarding:
+            warnings = [*warnings, _NO_HTTPS]
         kept, _ = forwarding.fates(self._published, live.pangolin_id, planned)
         return replace(
             entry,
             outcome=Movability.DIFFERS if differences else Movability.EQUAL,
-            annotations={it.about.title: it.annotations for it in proposal.edits},
-            differences=differences,
+            annotations={it.about.title: it.annotations for it in proposal.edits if it.annotations},
+            differences=list(dict.fromkeys(differences)),
+            changes=list(dict.fromkeys(changes)),
             warnings=warnings,
             in_dashboard=[*take_over.unmanaged(planned, live), *kept],
         )
 
-    def _of_reach(self, live: LiveResource, planned: Resource) -> Iterator[str]:
-        placed = sites.placed(self._published, planned, live.pangolin_id) or ()
-        targets = [replace(it, site=site) for site, it in placed]
+    def _of_targets(self, live: LiveResource, planned: Resource) -> Iterator[_Change]:
+        """Yield how each target would change, or raise a `CannotMoveError`."""
+        old, new = self._targets(live, planned)
+        self._check_reach(old, new, planned)
+        for target in old:
+            successor = self._successor(target, new, planned)
+            self._check_health(target, successor, live)
+            yield from map(_Change, routers.differences(target, successor))
+            if successor.health and successor.health.enabled and not target.health:
+                yield _Change(f"{target.ip}:{target.port} gets a health check")
+            if successor.ip != target.ip:
+                yield _Change(f"{target.ip} becomes {successor.ip}", is_noticeable=False)
+
+    def _targets(
+        self, live: LiveResource, planned: Resource
+    ) -> tuple[list[Backend], list[Backend]]:
+        """Return the enabled targets of a resource and the planned ones, each with its site."""
         detail = self._published.detail(live.pangolin_id)
-        old = detail.targets if detail else ()
-        before = reached.of_targets(old, self._snapshot, self._sites)
-        after = reached.of_targets(targets, self._snapshot, self._sites)
-        meant = reached.as_meant(before, after)
+        old = [it for it in detail.targets if it.enabled] if detail else []
+        placed = sites.placed(self._published, planned, live.pangolin_id) or ()
+        return old, [replace(it, site=site) for site, it in placed]
+
+    def _routes(self, targets: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
+        return reached.of_targets(targets, self._snapshot, self._sites, planned.port)
+
+    def _check_reach(
+        self, old: Sequence[Backend], new: Sequence[Backend], planned: Resource
+    ) -> None:
+        """Raise a `CannotMoveError` if a request may go to another backend than before."""
+        after = self._routes(new, planned)
+        meant = reached.as_meant(self._routes(old, planned), after)
         if gained := reach.gained(meant, after):
-            raise CannotMoveError(f"pic would newly send {_routes(gained)}")
+            raise CannotMoveError(f"pic would newly send {_listed(gained)}")
         if lost := reach.gained(after, meant):
-            raise CannotMoveError(f"pic would no longer send {_routes(lost)}")
-        if _connections(old) != _connections(targets):
+            raise CannotMoveError(f"pic would no longer send {_listed(lost)}")
+        if set(map(_connection, old)) != set(map(_connection, new)):
             raise CannotMoveError("pic would reach its backend by another protocol or site")
-        for route in reach.gained(after, before):
-            path = route.match.path
-            yield f"the prefix {path} no longer matches paths such as {path}x"
+
+    def _successor(self, target: Backend, new: Sequence[Backend], planned: Resource) -> Backend:
+        """Return the planned target with the same site, scheme, backend and path."""
+        for candidate in new:
+            after = self._routes([replace(candidate, priority=1)], planned)
+            before = reached.as_meant(self._routes([replace(target, priority=1)], planned), after)
+            if before == after and _connection(candidate) == _connection(target):
+                return candidate
+        raise CannotMoveError(
+            f"no Ingress can describe its target {target.ip}:{target.port} for {target.path or '/'}"
+        )
+
+    def _check_health(self, target: Backend, successor: Backend, live: LiveResource) -> None:
+        """Raise a `CannotMoveError` if a health check would lose a part that it may need."""
+        detail = self._published.detail(live.pangolin_id)
+        parts = detail.vital_checks.get((target.ip, target.port, target.path)) if detail else None
+        # Pangolin keeps a target, and so its check, only while its address and its path stay.
+        stays = (target.ip, target.path, target.match) == (
+            successor.ip,
+            successor.path,
+            successor.match,
+        )
+        if not parts or (stays and successor.health is None):
+            return
+        advice = "Simplify the check in the dashboard"
+        if target.ip != successor.ip:
+            advice += f", or give the target and its check the address {successor.ip} there"
+        raise CannotMoveError(
+            f"the health check of {target.ip}:{target.port} would lose its {enumerated(parts)}, and"
+            f" a check that fails takes the host down. {advice}"
+        )
+
+
+def _of_options(live: LiveResource, planned: Resource) -> Iterator[_Change]:
+    """Yield the changes of fields such as the Host header."""
+    set_to_host = []
+    for option, value in planned.spec.access.pass_through.items():
+        before = live.spec.access.pass_through.get(option)
+        # Behind a proxy, pic fixes the name that visitors send anyway.
+        if not before and value == planned.host:
+            set_to_host.append(option.title)
+        elif (before or value) and before != value:
+            yield _Change(f"{option.title} changes from {before or 'none'} to {value or 'none'}")
+    if set_to_host:
+        yield _Change(f"pic sets {enumerated(set_to_host)} to the host", is_noticeable=False)
 
 
 def _of_access(before: AccessPolicy, planned: Resource) -> Iterator[str]:
@@ -103,9 +184,9 @@ def _of_access(before: AccessPolicy, planned: Resource) -> Iterator[str]:
         raise CannotMoveError("annotations in the cluster would keep out visitors who get in now")
 
 
-def _routes(routes: Iterable[reach.PathRoute]) -> str:
+def _listed(routes: Iterable[reach.PathRoute]) -> str:
     return ", ".join(f"{it.match.path} to {it.backend}" for it in routes)
 
 
-def _connections(targets: Iterable[Backend]) -> set[tuple[int, int, str]]:
-    return {(it.site, it.port, it.method or "http") for it in targets if it.enabled}
+def _connection(target: Backend) -> tuple[int, int, str]:
+    return target.site, target.port, target.method or "http"

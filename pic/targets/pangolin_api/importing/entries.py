@@ -1,7 +1,8 @@
 """Says who gets into a resource, what is wrong with it, and whether pic may touch it. No I/O."""
 
 from pic.core import wording
-from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in
+from pic.model.access import PASS
+from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in, reached
 from pic.model.published import PublicResource
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.import_report import Entry, Flaw, Movability
@@ -27,15 +28,17 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         destination.lines,
         _flaws(live.policy, destination),
         Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
+        level=live.policy.label,
         partly_read=bool(live.policy.unknown or live.access.why),
     )
 
 
 def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
     flaws = []
-    is_served = policy.enabled and not policy.blocked
-    if is_served and policy.has_login and lets_everyone_in(policy.rules):
-        flaws.append(Flaw.OPEN)
+    if _lets_everyone_skip(policy):
+        # A `pass` before the rule for everyone still sends some requests to the login.
+        is_asked = any(it.action == PASS for it in reached(policy.rules)[:-1])
+        flaws.append(Flaw.SKIPPED if is_asked else Flaw.OPEN)
     elif policy.level is AccessLevel.LOGIN_OR_RULE:
         flaws.append(Flaw.SKIPPED)
     if destination.is_gone:
@@ -43,17 +46,23 @@ def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
     return flaws
 
 
+def _lets_everyone_skip(policy: AccessPolicy) -> bool:
+    """Say whether a host that is served has a login, and a rule that lets everyone skip it."""
+    is_served = policy.enabled and not policy.blocked
+    return is_served and policy.has_login and lets_everyone_in(policy.rules)
+
+
 def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings: Settings) -> None:
     """Raise a `CannotMoveError` if a resource must get no proposal, wherever it leads."""
     if row.private or not row.host:
         raise CannotMoveError("pic takes over only public hosts and ports")
-    if Flaw.OPEN in entry.flaws:
+    live = org.live(row)
+    if _lets_everyone_skip(live.policy):
         raise CannotMoveError("first remove the rule that lets everyone in, or the login")
     if Flaw.FORGOTTEN in entry.flaws:
         raise CannotMoveError("delete it in the dashboard, or create its Service again")
     if settings.capabilities.objects or not settings.capabilities.hosts:
         raise CannotMoveError(f"{wording.setting('targets')} needs pangolin-api, and no operator")
-    live = org.live(row)
     # pic never changes share links, so a proof does not rest on them.
     unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]
     unread += [org.unread.get("sites", ""), org.unread.get("base domains", ""), live.access.why]

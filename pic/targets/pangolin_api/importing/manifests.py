@@ -6,10 +6,11 @@ from dataclasses import replace
 
 from pic.core import lists
 from pic.core.json_values import Raw
+from pic.model import names
 from pic.model.notices import Ref
 from pic.model.plan import KUBECTL
 from pic.report.import_report import MANAGER
-from pic.settings.kinds import BY_NAME
+from pic.settings.kinds import BY_NAME, NAMESPACE
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import maps_at, part, word
 from pic.targets.pangolin_api.importing.proposals import (
@@ -28,6 +29,10 @@ class Objects:
     def __init__(self, raw: RawSnapshot) -> None:
         self._bodies = {_about(kind, it): it for kind in raw.objects for it in raw.objects[kind]}
 
+    def body(self, about: Ref) -> Raw:
+        """Return an object as the cluster has it; an empty one if it has none."""
+        return self._bodies.get(about, {})
+
     def manifests(self, edits: Iterable[Edit]) -> dict[Ref, Raw]:
         """Return one manifest for each edited object, for `kubectl apply --server-side`."""
         found: dict[Ref, Raw] = {}
@@ -40,15 +45,16 @@ class Objects:
                 ports = lists.items(f"{word(before, key)}, {annotations[key]}")
                 merged[key] = ", ".join(dict.fromkeys(ports))
             found[about] = _annotated(base, merged)
-        return found
+        # kubectl applies them in this order, and a namespace must exist before its objects.
+        return dict(sorted(found.items(), key=lambda it: it[0].kind != NAMESPACE))
 
     def _is_new(self, edit: Edit) -> bool:
         """Say whether the cluster lacks an edit. A user may have made it by hand, or in git."""
         has = _annotations(self._bodies.get(edit.about))
-        return bool(edit.spec) or not edit.annotations.items() <= has.items()
+        return edit.spec is not None or not edit.annotations.items() <= has.items()
 
     def _base(self, about: Ref, spec: Raw | None) -> Raw:
-        """Return a manifest without the new annotations. `spec` is that of a new Ingress.
+        """Return a manifest without the new annotations. `spec` is that of a new object.
 
         kubectl removes whatever it has applied earlier and a manifest lacks. So the manifest of an
         object that kubectl has applied is whole. That of any other object has only its name.
@@ -57,6 +63,8 @@ class Objects:
         version = body.get("apiVersion") or f"{kind.group}/{kind.version}".removeprefix("/")
         metadata: dict[str, object] = {"name": about.name, "namespace": about.namespace}
         base = {"apiVersion": version, "kind": about.kind, "metadata": metadata}
+        if about.kind == NAMESPACE:
+            return {**base, "metadata": {"name": about.name}}
         if spec:
             return {**base, "spec": spec}
         annotations = dict(_annotations(body))
@@ -68,8 +76,12 @@ class Objects:
         return _annotated({**base, "spec": body.get("spec")}, annotations)
 
     def check_printable(self, proposal: ProposedMove) -> None:
-        """Raise a `CannotMoveError` if a manifest of a proposal may show a secret."""
-        for edit in (it for it in proposal.edits if self._is_new(it) and not it.spec):
+        """Raise a `CannotMoveError` if a manifest would be invalid, or may show a secret."""
+        for edit in (it for it in proposal.edits if it.spec):
+            for name in (edit.about.name, word(edit.spec, "ingressClassName")):
+                if name and not names.is_object_name(name):
+                    raise CannotMoveError(f"Kubernetes would refuse the name {name} in an Ingress")
+        for edit in (it for it in proposal.edits if self._is_new(it) and it.spec is None):
             base = self._base(edit.about, None)
             has_headers = "header" in json.dumps(base.get("spec")).lower()
             if has_headers or any(map(SECRET_NAME.search, _annotations(base))):
@@ -103,4 +115,6 @@ def _annotations(body: Raw | None) -> Raw:
 
 
 def _annotated(body: Raw, annotations: Raw) -> Raw:
+    if not annotations:
+        return body
     return {**body, "metadata": {**part(body, "metadata"), "annotations": annotations}}

@@ -27,7 +27,7 @@ def of(
         (edit.about.namespace, it.host)
         for it in proposals
         for edit in it.edits
-        if edit.about.kind != names.GATEWAY
+        if edit.annotations and edit.about.kind != names.GATEWAY
     ]
     hosts = [it for it in asked if not Port.named(it[1])]
     has_controllers = "controllers" in values or settings.controllers
@@ -40,8 +40,10 @@ def of(
         values["hostPolicy"] = _extended({}, hosts)
     if ports := [it for it in asked if Port.named(it[1])]:
         values["portPolicy"] = _extended(settings.port_policy, ports)
-    if any(it.is_external for it in proposals):
-        values["allowExternalName"] = True
+    if addresses := [address for it in proposals for address in it.addresses]:
+        values["addressPolicy"] = _extended(settings.address_policy, addresses)
+    if sites := [site for it in proposals for site in it.cluster_sites]:
+        values["clusterSites"] = ",".join(dict.fromkeys((*settings.cluster_sites, *sites)))
     values["takeOver"] = ",".join(sorted({*settings.take_over, *(it.host for it in proposals)}))
     return {key: it if isinstance(it, str) else json.dumps(it) for key, it in values.items()}
 
@@ -67,7 +69,7 @@ def _as_json(entry: ControllerEntry | GatewayEntry) -> dict[str, object]:
 def _extended(
     policy: Mapping[str, Sequence[str]], allowed: Iterable[tuple[str, str]]
 ) -> Mapping[str, Sequence[str]]:
-    """Return a policy that also allows each namespace its host or port."""
+    """Return a policy that also allows each namespace its host, port or address."""
     extended = {namespace: list(it) for namespace, it in policy.items()}
     for namespace, host in allowed:
         if host not in extended.setdefault(namespace, []):

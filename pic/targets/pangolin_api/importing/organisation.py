@@ -94,6 +94,8 @@ def read(
         private_asked=True,
         response_headers=reader.dialect.response_headers,
     )
-    published = reading.with_needs(reader, published, Needs(providers=True))
+    details = (it.detail for it in readings.values() if it.detail)
+    needs = Needs(providers=any(it.access.pass_through.provider for it in details))
+    published = reading.with_needs(reader, published, needs)
     hindrances = rules.hindrances(Snapshot(published=published))
     return Organisation(published, hosts, {**unread, **members.unread}, hindrances)

@@ -2,12 +2,14 @@
 
 A proposal is only a guess until a plan has confirmed it, so this module refuses only what it cannot
 write down. Requests keep their way: a host behind a proxy opts in there, and any other host gets a
-new Ingress.
+new Ingress. A target that is no Service of the cluster keeps its address, through a new Service of
+the type ExternalName.
 """
 
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from pic.core import wording
@@ -24,15 +26,15 @@ from pic.planning.hosts.gateway.attachment import entry_for
 from pic.planning.hosts.proxies.proxy_service import unreserved
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
-from pic.settings.field import Scheme
+from pic.settings import addresses
 from pic.settings.fields import ControllerEntry, GatewayEntry, GatewayTarget
+from pic.settings.kinds import NAMESPACE
 from pic.settings.parse import Settings
+from pic.targets.pangolin_api.importing import target_annotations
 from pic.targets.pangolin_api.importing.destinations import Destination
+from pic.targets.pangolin_api.importing.external_services import ExternalServices
+from pic.targets.pangolin_api.importing.target_annotations import SCHEMES, Values
 
-# Annotations without their prefix. One whose value is empty or false is left out.
-Values = Mapping[str, object]
-_PATH_TYPES = {"exact": "Exact", "regex": "ImplementationSpecific"}
-_SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
 # The names of annotations whose value may be secret, such as a dashboard's key for an API.
 SECRET_NAME = re.compile(r"header|snippet|token|passw|key$", re.IGNORECASE)
 _PLAIN_ITEM = re.compile(r"[\w*][\w*@./ -]*[\w*]")
@@ -46,7 +48,7 @@ class Edit(NamedTuple):
     """Annotations for one object.
 
     Attributes:
-        spec: That of a new Ingress; None for an object that exists.
+        spec: That of a new object; None for an object that exists.
         hosts: The hosts that an existing object names.
     """
 
@@ -62,13 +64,16 @@ class ProposedMove:
 
     Attributes:
         entry: What `pic:controllers` or `pic:gateways` lacks; None if they lack nothing.
-        is_external: Whether a backend is a Service of the type ExternalName.
+        addresses: The entries of `pic:addressPolicy` that it needs, each with its namespace.
+        cluster_sites: The sites that `pic:clusterSites` must name, since only `--site` lets an
+            address become a Service there.
     """
 
     host: str
     edits: Sequence[Edit]
     entry: ControllerEntry | GatewayEntry | None = None
-    is_external: bool = False
+    addresses: Sequence[tuple[str, str]] = ()
+    cluster_sites: Sequence[str] = ()
 
     def check_shared(self, edits: Mapping[str, Sequence[Edit]]) -> None:
         """Raise a `CannotMoveError` unless all hosts of its objects have the same `edits` there."""
@@ -80,7 +85,17 @@ class ProposedMove:
                 )
 
 
-def propose(live: LiveResource, destination: Destination, settings: Settings) -> ProposedMove:
+class _Leg(NamedTuple):
+    """A target, with the Service and the port by which an object names it."""
+
+    target: Backend
+    service: Service
+    port: int
+
+
+def propose(
+    live: LiveResource, destination: Destination, settings: Settings, external: ExternalServices
+) -> ProposedMove:
     """Return the proposal for a public resource that pic has read completely.
 
     Raises:
@@ -91,31 +106,99 @@ def propose(live: LiveResource, destination: Destination, settings: Settings) ->
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
-    if outside := [it.ip for it in targets if it.ip not in destination.services]:
-        raise CannotMoveError(
-            f"pic cannot match {outside[0]} to one Service. If it is one, name its site with"
-            " --site. Otherwise see"
-            f" {wording.command('help')} migrating#a-machine-outside-the-cluster"
-        )
-    services = [destination.services[it.ip] for it in targets]
-    if len({it.namespace for it in services}) > 1:
-        raise CannotMoveError("it leads to several namespaces, and an Ingress has only one")
+    _check_cluster_domain(destination, settings)
 
     values: dict[str, object] = {}
     has_own_tunnel = any(it.tunnel for it in settings.controllers) or any(
         it.tunnel for it in settings.gateways
     )
-    if has_own_tunnel or tunnel.name != settings.default_tunnel:
+    # An address means something only at its site, whatever the stack's default will be.
+    keeps_address = not all(map(destination.endpoint, targets))
+    if keeps_address or has_own_tunnel or tunnel.name != settings.default_tunnel:
         values["tunnel-name"] = _listed(tunnel.sites)
-    if port := live.port:
-        values[f"{port.protocol}-ports"] = f"{port.number}:{targets[0].port}"
-        about = Ref(names.SERVICE, services[0].namespace, services[0].name)
-        edits = [Edit(about, _annotations(values))]
-    elif destination.proxy:
-        return _opting_in(live, destination, {**values, **_of_host(live)}, settings)
+    if destination.proxy and not live.port:
+        move = _opting_in(live, destination, {**values, **_of_host(live)}, settings)
     else:
-        edits = list(_new_ingresses(live, services, {**values, **_of_host(live)}, settings))
-    return ProposedMove(live.host, edits, is_external=any(it.external for it in services))
+        move = _direct(live, destination, values, settings, external)
+    if destination.endpoints:
+        return replace(move, cluster_sites=[it.reference for it in destination.vouched_sites])
+    return move
+
+
+def _check_cluster_domain(destination: Destination, settings: Settings) -> None:
+    """Raise a `CannotMoveError` if pic would end a Service's name in another domain."""
+    for address, _ in destination.endpoints:
+        domain = address.lower().partition(".svc.")[2]
+        if domain and domain != settings.cluster_domain:
+            raise CannotMoveError(
+                f"pic would end {address} in {settings.cluster_domain}. If this cluster's domain is"
+                f" {domain}, add --config clusterDomain={domain}"
+            )
+
+
+def _direct(
+    live: LiveResource,
+    destination: Destination,
+    values: Values,
+    settings: Settings,
+    external: ExternalServices,
+) -> ProposedMove:
+    """Return the proposal for a port, or for a host whose backends are no proxy."""
+    namespace = _namespace(destination, settings, external)
+    legs: list[_Leg] = []
+    created: dict[Ref, Edit] = {}
+    needed = []
+    for target in live.spec.targets:
+        if endpoint := destination.endpoint(target):
+            legs.append(_Leg(target, *endpoint))
+            continue
+        address = _external_name(target)
+        # The annotations of a port say its site, so each port needs a Service of its own.
+        about = external.name(namespace, live.host if live.port else address, address)
+        created[about] = Edit(about, {}, {"type": "ExternalName", "externalName": address})
+        legs.append(_Leg(target, Service(namespace, about.name), target.port))
+        if addresses.is_ipv4(address) or not settings.allow_external_name:
+            needed.append((namespace, f"{address}:{target.port}"))
+
+    edits = []
+    if external.is_new and namespace == external.namespace:
+        edits.append(Edit(Ref(NAMESPACE, "", namespace), {}, {}))
+    if port := live.port:
+        about = Ref(names.SERVICE, namespace, legs[0].service.name)
+        listed = {f"{port.protocol}-ports": f"{port.number}:{legs[0].port}"}
+        spec = created[about].spec if about in created else None
+        edits.append(Edit(about, _annotations({**values, **listed}), spec))
+    else:
+        edits += created.values()
+        edits += _new_ingresses(live, legs, destination, {**values, **_of_host(live)}, settings)
+    return ProposedMove(live.host, edits, addresses=needed)
+
+
+def _namespace(destination: Destination, settings: Settings, external: ExternalServices) -> str:
+    """Return the namespace of a resource's Services, or the chosen one if it leads to none."""
+    found = {it.service.namespace for it in destination.endpoints.values()}
+    if len(found) > 1:
+        raise CannotMoveError("it leads to several namespaces, and an Ingress has only one")
+    if found:
+        return found.pop()
+    if settings.namespaces and external.namespace not in settings.namespaces:
+        raise CannotMoveError(
+            f"its objects would go into the namespace {external.namespace}, which"
+            f" {wording.setting('namespaces')} leaves out. Choose another with --namespace"
+        )
+    return external.namespace
+
+
+def _external_name(target: Backend) -> str:
+    """Return the address of a target as the `externalName` of a Service."""
+    try:
+        return addresses.normalise(target.ip)
+    except names.UnusableHostError as error:
+        why = "it is an IPv6 address" if ":" in target.ip else error
+        raise CannotMoveError(
+            f"no Service can lead to {target.ip}, because {why}. Give the target an IPv4 address"
+            " or another name"
+        ) from error
 
 
 def _of_host(live: LiveResource) -> Values:
@@ -145,9 +228,9 @@ def _opting_in(
     live: LiveResource, destination: Destination, values: Values, settings: Settings
 ) -> ProposedMove:
     """Return the proposal for a host whose backend is a proxy."""
-    host, target = live.host, live.spec.targets[0]
-    service, scheme = destination.services[target.ip], _SCHEMES.get(target.method)
-    address = f"{service.namespace}/{service.name}:{target.port}"
+    host = live.host
+    address = _proxy_service(destination)
+    scheme = SCHEMES.get(live.spec.targets[0].method)
     routes = [it for it in destination.routes if it.host == host]
     if not routes:
         raise CannotMoveError(f"its requests reach no route for {host} that pic can see")
@@ -182,50 +265,38 @@ def _opting_in(
     return ProposedMove(host, edits, ControllerEntry(name, address, scheme=scheme))
 
 
+def _proxy_service(destination: Destination) -> str:
+    """Return the Service of a host's proxy as the settings name it, such as `edge/traefik:443`."""
+    endpoints = [destination.endpoint(it) for it in destination.targets]
+    endpoint = endpoints[0]
+    if endpoint is None or any(it != endpoint for it in endpoints):
+        raise CannotMoveError("it leads to a proxy and elsewhere, and a proxy gets the whole host")
+    return f"{endpoint.service.namespace}/{endpoint.service.name}:{endpoint.port}"
+
+
 def _new_ingresses(
-    live: LiveResource, services: Sequence[Service], values: Values, settings: Settings
+    live: LiveResource,
+    legs: Iterable[_Leg],
+    destination: Destination,
+    values: Values,
+    settings: Settings,
 ) -> Iterator[Edit]:
     """Yield one Ingress, or several if the targets differ in what an annotation sets."""
     groups: dict[tuple[tuple[str, str], ...], list[Raw]] = {}
-    for target, service in zip(live.spec.targets, services, strict=True):
-        annotations = _annotations({**values, **_of_target(target, service, settings)})
-        path = target.path or "/"
-        groups.setdefault(tuple(annotations.items()), []).append(
-            {
-                "path": path if target.match == "regex" else f"/{path.removeprefix('/')}",
-                "pathType": _PATH_TYPES.get(target.match or "", "Prefix"),
-                "backend": {"service": {"name": service.name, "port": {"number": target.port}}},
-            }
-        )
-    for number, (pairs, paths) in enumerate(groups.items(), start=1):
+    namespace = ""
+    for target, service, port in legs:
+        namespace = service.namespace
+        path, path_type = target_annotations.path_of(target)
+        is_vital = (target.ip, target.port, target.path) in destination.vital_checks
+        own = target_annotations.of(target, service, settings, leaves_check=is_vital)
+        backend = {"service": {"name": service.name, "port": {"number": port}}}
+        row = {"path": path, "pathType": path_type, "backend": backend}
+        groups.setdefault(tuple(_annotations({**values, **own}).items()), []).append(row)
+    for number, (pairs, rows) in enumerate(groups.items(), start=1):
         name = f"pangolin{number if number > 1 else ''}-{live.host}"
-        rules = [{"host": live.host, "http": {"paths": paths}}]
+        rules = [{"host": live.host, "http": {"paths": rows}}]
         spec = {"ingressClassName": settings.ingress_classes[0].rstrip("*"), "rules": rules}
-        yield Edit(Ref(names.INGRESS, services[0].namespace, name), dict(pairs), spec)
-
-
-def _of_target(target: Backend, service: Service, settings: Settings) -> Values:
-    """Return the annotations that apply only to the paths of their own Ingress."""
-    has_other_scheme = target.method != settings.backend_scheme or any(
-        it.app_protocol for it in service.ports
-    )
-    values: dict[str, object] = {
-        "backend-scheme": has_other_scheme and _SCHEMES.get(target.method),
-        "path-regex": target.match == "regex",
-        "rewrite-type": target.rewrite_type,
-        "rewrite-path": target.rewrite_type and target.rewrite,
-    }
-    # pic leaves a check alone that it cannot describe, which has no path.
-    if (check := target.health) and check.path:
-        is_tcp = check.mode == "tcp"
-        values |= {
-            "health-check-mode": is_tcp and check.mode,
-            "health-check-path": not is_tcp and check.path,
-            "health-check-interval": check.interval,
-            "health-check-port": check.port,
-            "health-check-status": check.status,
-        }
-    return values
+        yield Edit(Ref(names.INGRESS, namespace, name), dict(pairs), spec)
 
 
 def _annotations(values: Values) -> dict[str, str]:

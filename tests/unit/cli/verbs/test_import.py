@@ -43,7 +43,7 @@ def mixed(lab):
     lab.ingress("red/shop", "a")
     lab.resource("a", CONTROLLER, sso=True, roles=("Devs",), password=True)
     lab.resource("b", WEB, enabled=False)
-    lab.resource("c", {"ip": "192.0.2.7", "port": 80})
+    lab.resource("c", WEB, WEB | {"port": 81})
     lab.resource("d", WEB, sso=True, rules=("allow path /hook/*",))
     lab.resource("e", {"ip": "gone.red.svc", "port": 80})
     lab.resource("f", WEB, sso=True, rules=("allow path /*",))
@@ -65,6 +65,45 @@ def test_the_verdict_comes_first_then_the_problems_and_last_the_commands(lab):
     ]
     assert prints(ended(result), 0, "blueprint", "Flux, Argo CD or Helm", "takeOver=")
     assert [it.name for it in lab.folder.iterdir()] == ["config"]
+
+
+def test_verbose_has_a_block_for_each_resource(lab):
+    mixed(lab)
+
+    assert prints(ended(lab.imported("--verbose")), 0, "who gets in", "not in code", "annotate")
+
+
+def test_a_host_that_moves_unchanged_has_one_line_and_no_command_has_a_long_one(lab):
+    lab.install_controller()
+    lab.ingress("red/shop", "shop")
+    lab.resource("shop", CONTROLLER)
+    for number in range(20):
+        lab.resource(f"app{number}", {"ip": f"192.0.2.{number}", "port": 80})
+
+    report, _, steps = lab.imported().out.partition("Before the move:")
+
+    assert len(report.splitlines()) <= 21 + 8
+    assert max(map(len, steps.splitlines())) <= 105
+    assert lab.move().code == 0
+    assert set(lab.proposed().outcomes.values()) == {"managed"}
+
+
+def test_the_manifests_mark_the_objects_of_the_user(lab):
+    mixed(lab)
+
+    text = lab.imported("--output", "yaml").out
+
+    marked = [yaml.safe_load(it) for it in text.split("---\n") if "# YOUR OWN OBJECT" in it]
+    assert [it["metadata"]["name"] for it in marked] == ["shop"]
+    assert "kubectl delete -f" in text
+
+
+def test_a_login_that_some_requests_still_meet_is_not_called_open(lab):
+    lab.resource("a", WEB, sso=True, rules=("pass path /ghost/*", "allow path /*"))
+
+    entry = lab.proposed()["a"]
+
+    assert (entry["flaws"], entry["outcome"]) == (["login-skipped-by-some"], "stays")
 
 
 def test_the_json_has_everything(lab):

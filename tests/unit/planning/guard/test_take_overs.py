@@ -9,11 +9,11 @@ from tests.support.api import CORE, ingress, service
 from tests.support.controllers import HOST as BEHIND_PROXY
 from tests.support.controllers import stack_with_traefik
 from tests.support.hand_made import ELSEWHERE, HOST, WEB, HandMade
-from tests.support.publishing import publishing
+from tests.support.publishing import SITE, publishing
 from tests.support.wording import says
 
 HOOK = {"path": "/hook", "pathMatchType": "prefix"}
-TRAEFIK = {"ip": "traefik.edge", "port": 443, "method": "https"}
+TRAEFIK = {"ip": "traefik.edge.svc", "port": 443, "method": "https"}
 
 
 @pytest.fixture
@@ -72,6 +72,37 @@ def test_only_a_login_for_the_whole_host_needs_no_approval(publisher, asked, is_
     publisher.ingresses(ingress("web", HOST, **asked))
 
     assert bool(publisher.situation().plan.held) is is_held
+
+
+def test_a_dropped_path_is_held_behind_a_login_too(publisher):
+    login = {"path": "^/(login|logout)", "pathMatchType": "regex"}
+    made = HandMade.of(publisher.server, targets=[WEB, ELSEWHERE | login], sso=True)
+    publisher.ingresses(ingress("web", HOST, sso="true"))
+    before = made.row()
+
+    [held] = publisher.deploy().plan.held
+
+    assert (held.verdict, made.row()) == (Verdict.WEAKENED, before)
+    assert says(held.reason, "^/(login|logout)")
+    assert publisher.deploy(acknowledge=held.digest).plan.held == ()
+    assert publisher.id_of() == made.id
+
+
+def test_a_short_name_is_the_service_only_at_a_site_that_resolves_names(publisher):
+    HandMade.of(publisher.server, targets=[WEB | {"ip": "web.prod"}])
+
+    [held] = publisher.situation().plan.held
+
+    assert says(held.reason, "clusterSites")
+    assert publisher.situation(cluster_sites=(SITE,)).plan.held == ()
+
+
+def test_a_bare_name_is_never_the_service(publisher):
+    HandMade.of(publisher.server, targets=[WEB | {"ip": "web"}])
+
+    [held] = publisher.situation(cluster_sites=(SITE,)).plan.held
+
+    assert held.new == "/ to web.prod:80"
 
 
 def test_one_digest_approves_the_new_paths_and_the_lost_login(publisher):
@@ -151,7 +182,7 @@ def rules(*paths):
     return {"rules": [{"host": BEHIND_PROXY, "http": {"paths": written}}]}
 
 
-PORT, RED = {"number": 80}, {"ip": "web.red", "port": 80}
+PORT, RED = {"number": 80}, {"ip": "web.red.svc", "port": 80}
 
 
 @pytest.mark.parametrize(
@@ -169,6 +200,14 @@ def test_the_routes_of_a_proxy_say_what_visitors_reach(stack, targets, paths, ga
     stack.exposed(spec=rules(*paths))
 
     assert [it["reason"].partition(" send ")[2] for it in stack.held().values()] == gained
+
+
+@pytest.mark.parametrize(("paths", "is_held"), [(["/"], True), (["/", "/hook"], False)])
+def test_a_path_counts_as_kept_if_the_proxy_has_it(stack, paths, is_held):
+    by_hand(stack, [RED, {"ip": "hooks.red.svc", "port": 80} | HOOK], sso=True)
+    stack.exposed(spec=rules(*zip(paths, ("web", "hooks"), strict=False)), sso="true")
+
+    assert ["/hook" in it["reason"] for it in stack.held().values()] == [True] * is_held
 
 
 @pytest.mark.parametrize(("header", "is_held"), [(BEHIND_PROXY, False), ("inner.lan", True)])

@@ -6,15 +6,19 @@ import pytest
 
 from pic.model.access import Rewrite
 from pic.model.backends import Backend
-from pic.model.ingress import PathType, Service
+from pic.model.ingress import PathType, Service, ServicePort
 from pic.model.plan import Resource, Snapshot, Spec, TunnelRef
 from pic.model.published import Detail, Published, Site
 from pic.planning.hosts import reached
 from pic.planning.sources import paths
 
 HOME, NAS = 1, 2
+PORTS = (ServicePort("", 80),)
 SNAPSHOT = Snapshot(
-    services=(Service("shop", "web", addresses=("10.96.0.7",)), Service("shop", "api")),
+    services=(
+        Service("shop", "web", PORTS, addresses=("10.96.0.7",)),
+        Service("shop", "api", PORTS),
+    ),
     published=Published(sites=(Site(HOME, "home", "Home"), Site(NAS, "nas", "NAS"))),
 )
 
@@ -30,11 +34,15 @@ def asked(path="/", service="web", kind=PathType.PREFIX, rewrite=None):
     return paths.rewritten(backend, match, rewrite)
 
 
-def gained(before, after):
+def compared(before, after):
     spec = Spec(tunnel=TunnelRef("home"), targets=tuple(paths.served(after)))
     planned = Resource("shop.example.com", "shop", "web", (), {}, spec)
     detail = Detail(enabled=True, sso=False, domain_id="", targets=tuple(before))
-    return [(it.match.path, it.backend) for it in reached.gained(detail, planned, SNAPSHOT, None)]
+    return reached.compare(detail, planned, SNAPSHOT, None, [HOME])
+
+
+def gained(before, after):
+    return [(it.match.path, it.backend) for it in compared(before, after).gained]
 
 
 STRIPS = {"rewrite": "/", "rewrite_type": "stripPrefix"}
@@ -49,25 +57,23 @@ LONG = "/a-path-that-is-longer-than-the-name-of-a-router/"
         ([live(path="/")], [asked()]),
         ([live("web.shop.svc", site=NAS)], [asked()]),
         ([live("nas.lan")], [asked(service="nas.lan")]),
-        ([live(), live("api", "/api")], [asked(service="api", path="/api")]),
+        ([live(), live("api.shop", "/api")], [asked(service="api", path="/api")]),
         ([live(path="api")], [asked("/api")]),
         ([live(path="/a.b", match="exact")], [asked("/a.b", kind=PathType.EXACT)]),
         ([live(path="/a.b")], [asked("/a.b")]),
         ([live(path="^/api", match="regex")], [asked("/api")]),
         ([live(path="^/v[12]", match="regex")], [asked("/v[12]", kind=EXPRESSION)]),
         ([live(path=LONG)], [asked(f"{LONG}a"), asked(f"{LONG}b")]),
-        ([live(), live("api", "/api", priority=50)], [asked()]),
-        ([live("api", priority=200), live(priority=50)], [asked()]),
+        ([live(), live("api.shop", "/api", priority=50)], [asked()]),
+        ([live("api.shop", priority=200), live(priority=50)], [asked()]),
         ([live(path="/api", **STRIPS)], [asked("/api", rewrite=Rewrite("/", "prefix"))]),
-        (
-            [live(path="/api", rewrite_type="stripPrefix")],
-            [asked("/api", rewrite=Rewrite("/", "stripPrefix"))],
-        ),
+        # Without a new path, Pangolin strips nothing.
+        ([live(path="/api", rewrite_type="stripPrefix")], [asked("/api")]),
         (
             [live(path="/api", rewrite="/v1", rewrite_type="prefix")],
             [asked("/api", rewrite=Rewrite("/v1", "prefix"))],
         ),
-        ([live(), live("api", "/api")], [asked(), asked("/api", "api")]),
+        ([live(), live("api.shop", "/api")], [asked(), asked("/api", "api")]),
     ],
 )
 def test_another_spelling_gains_nothing(before, after):
@@ -79,9 +85,12 @@ def test_another_spelling_gains_nothing(before, after):
     [
         ([live(path="/hook")], [asked()], ("/", "web.shop:80")),
         ([live(path="/hook", match="exact")], [asked("/hook")], ("/hook", "web.shop:80")),
-        ([live(), live("api", "/api")], [asked()], ("/", "web.shop:80")),
+        ([live(), live("api.shop", "/api")], [asked()], ("/", "web.shop:80")),
         ([live(enabled=False)], [asked()], ("/", "web.shop:80")),
         ([replace(live(), port=81)], [asked()], ("/", "web.shop:80")),
+        ([live("web")], [asked()], ("/", "web.shop:80")),
+        ([live("10.96.0.7", site=NAS)], [asked()], ("/", "web.shop:80")),
+        ([live(path="/", rewrite_type="prefix")], [asked()], ("/", "web.shop:80")),
         ([live("web", site=NAS)], [asked()], ("/", "web.shop:80")),
         ([live(), live("10.0.0.5", "/files", site=NAS)], [asked()], ("/", "web.shop:80")),
         ([live("nas.lan", site=NAS)], [asked(service="nas.lan")], ("/", "nas.lan:80 at site home")),
@@ -99,3 +108,19 @@ def test_another_spelling_gains_nothing(before, after):
 )
 def test_another_path_backend_site_or_rewrite_is_gained(before, after, expected):
     assert gained(before, after) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        ([live(), live("api.shop", "^/(in|out)", "regex")], [asked()], ["^/(in|out)"]),
+        ([live(), live("api.shop", "/api")], [asked("/api", "api")], ["/"]),
+        ([live(path="/hook")], [asked("/hook", kind=PathType.EXACT)], ["/hook"]),
+        ([live(), live(path="/api")], [asked()], []),
+        ([live(), live("api.shop", "/api/")], [asked(), asked("/api")], []),
+        ([live(), live("api.shop", "/api", priority=50)], [asked()], []),
+        ([live(), live("api.shop", "/api", enabled=False)], [asked()], []),
+    ],
+)
+def test_a_path_is_dropped_unless_its_backend_still_gets_its_requests(before, after, expected):
+    assert [it.match.path for it in compared(before, after).dropped] == expected

@@ -171,3 +171,11 @@ def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
     update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))
 
     assert ingress_words.differences(update) == ["backend: old:80 → wiki:80"]
+
+
+def test_a_service_that_replaces_another_address_has_its_full_name() -> None:
+    old = host(replace(backend(), ip="10.43.0.12"))
+
+    assert changed(old, host(backend())) == [
+        "backend: 10.43.0.12:80 → wiki.apps.svc.cluster.local:80"
+    ]

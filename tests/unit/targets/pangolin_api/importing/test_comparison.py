@@ -15,19 +15,19 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
     [
         ([WEB], {"enabled": False}, "401"),
         ([WEB, WEB | API], {}, "/apix"),
-        ([WEB, WEB | API | {"rewritePathType": "stripPrefix"}], {}, "/apix"),
         ([WEB, WEB | {"port": 81, "enabled": False}], {}, "disabled target"),
-        ([WEB | HTTP_CHECK | {"ip": "web.red", "hcHostname": "web.red"}], {}, "timeout"),
-        ([WEB | HTTP_CHECK | {"hcScheme": "https"}], {}, "scheme"),
+        ([WEB | HTTP_CHECK | {"ip": "web.red.svc", "hcHostname": "web.red.svc"}], {}, "timeout"),
+        ([WEB | HTTP_CHECK | {"hcMethod": "HEAD"}], {}, "method"),
+        ([WEB, WEB | {"siteId": OFFICE}], {}, "health check"),
         ([CONTROLLER], {"columns": {"tlsServerName": "inner.example.org"}}, "inner.example.org"),
     ],
     ids=[
         "disabled",
         "prefix",
-        "stripped prefix",
         "disabled target",
         "check",
         "request",
+        "two sites",
         "server name",
     ],
 )
@@ -45,11 +45,10 @@ def test_a_difference_is_named(lab, targets, parts, fact):
     ("targets", "fact"),
     [
         ([CONTROLLER | {"path": "/hook", "pathMatchType": "prefix"}], "/ to web.red:80"),
-        ([WEB | API | {"path": "/api/"}], "/api to web.red:81"),
         ([WEB, WEB | {"port": 81}], "/ to web.red:81"),
         ([WEB | {"method": "h2c"}], "protocol"),
     ],
-    ids=["a part of a proxy", "a slash", "two backends", "h2c"],
+    ids=["a part of a proxy", "two backends", "h2c"],
 )
 def test_a_move_that_changes_where_requests_go_is_not_proposed(lab, targets, fact):
     lab.ingress("red/a", "a")
@@ -105,3 +104,41 @@ def test_what_annotations_describe_is_not_said_to_stay_in_the_dashboard(lab):
 
     assert entry["outcome"] == "equal", entry
     assert says(entry["inDashboard"], "timeout")
+
+
+VITAL = [
+    *({"hcHostname": "other.lan"}, {"hcScheme": "https"}, {"hcMethod": "POST"}, {"hcTimeout": 20}),
+    {"hcHeaders": [{"name": "Host", "value": "inner"}]},
+    {"hcStatus": 302, "hcFollowRedirects": False},
+]
+
+
+@pytest.mark.parametrize("part", VITAL, ids=lambda it: next(iter(it)))
+def test_a_check_that_no_annotation_can_say_stays_as_it_is(lab, part):
+    row = lab.resource("a", WEB | HTTP_CHECK | part)
+    (target,) = lab.server.store.targets_of(row["resourceId"])
+    before = dict(target)
+
+    assert lab.proposed()["a"]["outcome"] == "equal"
+    assert lab.move().code == 0
+    assert [*lab.server.store.targets_of(row["resourceId"])] == [before]
+
+
+@pytest.mark.parametrize("part", VITAL, ids=lambda it: next(iter(it)))
+def test_a_host_gets_no_proposal_if_such_a_check_would_go_with_its_target(lab, part):
+    lab.resource("a", WEB | HTTP_CHECK | {"path": "/", "pathMatchType": "prefix"} | part)
+
+    assert says(lab.proposed()["a"]["reason"], "health check")
+
+
+def test_the_names_that_a_host_gets_behind_a_proxy_are_named(lab):
+    lab.ingress("red/a", "a")
+    lab.resource("a", CONTROLLER)
+
+    assert says(lab.proposed()["a"]["changes"], "Host header", "TLS server name")
+
+
+def test_a_host_without_https_is_warned_of_its_status(lab):
+    lab.resource("a", WEB, columns={"ssl": False})
+
+    assert says(lab.proposed()["a"]["warnings"], "pic status")

@@ -3,29 +3,74 @@
 import pytest
 
 from tests.support.homelab import CONTROLLER, GATEWAY, OFFICE, WEB
+from tests.support.wording import says
+
+LOAD_BALANCER = "192.168.7.40"
 
 
-@pytest.mark.parametrize(
-    "address", ["api.red.svc.cluster.local", "api.red.svc", "api.red", "api", "10.43.0.12"]
-)
-def test_each_spelling_of_a_service_is_found(lab, address):
-    lab.service("red", "api", clusterIP="10.43.0.12")
-    lab.resource("a", {"ip": address, "port": 80})
+def media(lab):
+    body = lab.service("red", "api", clusterIP="10.43.0.12", type="LoadBalancer")
+    body["status"] = {"loadBalancer": {"ingress": [{"ip": LOAD_BALANCER}]}}
+
+
+@pytest.mark.parametrize("address", ["api.red.svc", "api.red", "10.43.0.12", LOAD_BALANCER])
+def test_at_a_named_site_an_address_becomes_its_service_and_nothing_is_held(lab, address):
+    media(lab)
+    row = lab.resource("a", {"ip": address, "port": 80})
+
+    entry = lab.proposed("--site", "Home")["a"]
+    result = lab.move("--site", "Home")
+
+    assert (entry["leadsTo"], entry["outcome"]) == (["→ Service red/api:80 at site Home"], "equal")
+    assert entry["changes"] == [f"{address} becomes api.red.svc.cluster.local"]
+    assert (result.code, lab.addresses(row)) == (0, ["api.red.svc.cluster.local:80"])
+
+
+@pytest.mark.parametrize("address", ["api.red", "10.43.0.12", LOAD_BALANCER])
+@pytest.mark.parametrize("has_stack", [False, True])
+def test_at_any_other_site_the_address_is_kept(lab, address, has_stack):
+    media(lab)
+    lab.resource("b", WEB | {"siteId": OFFICE})
+    row = lab.resource("a", {"ip": address, "port": 80})
+    if has_stack:
+        lab.project(defaultTunnel="home")
+
+    report = lab.proposed()
+    result = lab.move()
+
+    assert (report["a"]["outcome"], report.document["sites"]) == ("equal", ["office"])
+    assert (result.code, lab.addresses(row)) == (0, [f"{address}:80"])
+    assert row["niceId"].startswith("pic-")
+
+
+def test_only_a_site_without_other_evidence_is_written_into_the_settings(lab):
+    lab.resource("a", WEB)
+    lab.resource("b", {"ip": "web.red", "port": 80})
+    lab.resource("c", {"ip": "web.red", "port": 80, "siteId": OFFICE})
+
+    both = lab.proposed("--site", "office", "--site", "home")
+
+    assert both.document["settings"]["clusterSites"] == "office"
+    assert "clusterSites" not in lab.proposed("--site", "home").document["settings"]
+
+
+@pytest.mark.parametrize("address", ["api", "octopi.red"])
+def test_a_name_that_is_no_service_stays_as_it_is_and_is_not_forgotten(lab, address):
+    media(lab)
+    row = lab.resource("a", {"ip": address, "port": 80})
 
     entry = lab.proposed("--site", "home")["a"]
+    lab.move("--site", "home")
 
-    assert (entry["leadsTo"], entry["outcome"]) == (["→ Service red/api:80 at site home"], "equal")
+    assert (entry["flaws"], entry["outcome"]) == ([], "equal")
+    assert lab.addresses(row) == [f"{address}:80"]
 
 
-def test_the_site_that_names_most_services_is_taken_for_the_cluster(lab):
-    lab.resource("a", WEB)
-    lab.resource("b", WEB | {"siteId": OFFICE})
-    lab.resource("c", WEB | {"siteId": OFFICE})
+def test_a_name_in_another_cluster_domain_is_not_respelt(lab):
+    lab.resource("a", WEB | {"ip": "web.red.svc.k8s.lan"})
 
-    guessed, named = lab.proposed(), lab.proposed("--site", "home")
-
-    assert (guessed.document["sites"], guessed["a"]["outcome"]) == (["office"], "stays")
-    assert (named.document["sites"], named["a"]["outcome"]) == (["home"], "equal")
+    assert says(lab.proposed()["a"]["reason"], "clusterDomain=k8s.lan")
+    assert lab.proposed("--config", "clusterDomain=k8s.lan")["a"]["outcome"] == "equal"
 
 
 def test_a_host_is_forgotten_only_if_all_that_it_leads_to_is_gone_from_this_cluster(lab):
@@ -61,12 +106,7 @@ def test_a_proxy_serves_the_routes_of_the_host_header(lab):
     assert entry["outcome"] == "stays"
 
 
-def test_a_machine_with_an_external_name_is_reached_through_its_service(lab):
-    lab.service("red", "nas", type="ExternalName", externalName="nas.example.org")
-    lab.resource("a", WEB)
-    lab.resource("b", {"ip": "nas.example.org", "port": 80, "siteId": OFFICE})
+def test_a_private_resource_is_no_evidence_for_its_site(lab):
+    lab.private("vpn")
 
-    report = lab.proposed()
-
-    assert report["b"]["outcome"] == "equal"
-    assert report.setting("allowExternalName") is True
+    assert lab.proposed().document["sites"] == []

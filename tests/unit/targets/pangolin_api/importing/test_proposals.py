@@ -80,11 +80,11 @@ def test_a_host_behind_a_proxy_opts_in_and_no_other_host_does(lab):
     [
         ([WEB | {"enabled": False}], "no enabled target"),
         ([WEB, WEB | {"port": 81, "siteId": OFFICE}], "different targets"),
-        ([{"ip": "192.0.2.7", "port": 80}], "192.0.2.7"),
+        ([CONTROLLER, {"ip": "192.0.2.7", "port": 80}], "proxy"),
         ([WEB, {"ip": "web.blue", "port": 80}], "several namespaces"),
         ([CONTROLLER], "no route"),
     ],
-    ids=["disabled target", "sites", "outside", "namespaces", "no route"],
+    ids=["disabled target", "sites", "proxy and machine", "namespaces", "no route"],
 )
 def test_targets_that_no_object_can_describe_get_no_proposal(lab, targets, fact):
     lab.resource("a", *targets)

@@ -1,0 +1,85 @@
+"""Says which Service of the cluster the address of a target means, if any. No I/O.
+
+The import and the guard of a take-over both ask here. A site may run anywhere, and an address such
+as `192.168.1.240` works from outside the cluster too. So an address stands for a Service only at a
+site that is known to resolve the Service's name.
+"""
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from pic.model.backends import Backend
+from pic.model.ingress import Key, Service, ServicePort, services_at
+from pic.model.plan import Snapshot
+from pic.model.ports import Port
+from pic.model.published import Published
+
+
+class Endpoint(NamedTuple):
+    """A Service, and its port as an Ingress names it."""
+
+    service: Service
+    port: int
+
+
+def resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
+    """Return the ids of the sites that are known to resolve the names of the cluster's Services.
+
+    Those are the sites that the user has `named`, and each site that already has a target such as
+    `web.shop.svc.cluster.local` for a Service that exists. Nothing else is evidence.
+    """
+    published = snapshot.published or Published()
+    services = snapshot.services_by_key()
+    found = set()
+    for name in named:
+        sites = published.sites_of([name]) or published.site_named(name)
+        if len(sites) == 1:
+            found.add(sites[0].id)
+    # A deployment reads private resources only if it needs them, so they cannot count.
+    for row in (it for it in published.resources if not it.private):
+        for target in row.targets:
+            if target.enabled and named_service(target.ip) in services:
+                found.add(target.site)
+    return found
+
+
+def named_service(address: str) -> Key | None:
+    """Return the namespace and name in an address `NAME.NAMESPACE.svc…`; None for any other."""
+    for backend in services_at([address.lower()]):
+        return backend.namespace, backend.service
+    return None
+
+
+def endpoint_of(
+    target: Backend, services: Iterable[Service], public_port: Port | None
+) -> Endpoint | None:
+    """Return the Service that a target means at one of the `resolving_sites`; None if none does.
+
+    A Service has its full name, `NAME.NAMESPACE`, its cluster IP and the addresses of its load
+    balancer. The port counts too, since on k3s every load balancer has the addresses of the nodes.
+    A bare name such as `prometheus` never counts: what it means depends on where newt runs.
+
+    `public_port` is that of a resource that is no HTTP host. It says whether the target is UDP.
+    """
+    protocol = public_port.protocol.upper() if public_port else "TCP"
+    address = target.ip.lower()
+    named = named_service(address)
+    found = []
+    for service in services:
+        spellings = (f"{service.name}.{service.namespace}", *service.addresses)
+        is_meant = named == (service.namespace, service.name) or address in spellings
+        # For an ExternalName Service, pic would write another address than this one.
+        if not is_meant or service.external:
+            continue
+        for port in service.ports:
+            if port.protocol == protocol and _dialled(service, port) == target.port:
+                found.append(Endpoint(service, port.port))
+                break
+    return found[0] if len(found) == 1 else None
+
+
+def _dialled(service: Service, port: ServicePort) -> int | str:
+    """Return the port to which a client connects. A headless Service leads straight to its pods."""
+    if service.headless and port.target:
+        return port.target
+    return port.port

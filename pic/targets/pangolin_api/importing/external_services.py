@@ -1,0 +1,36 @@
+"""Names the ExternalName Services through which addresses move as they are. No I/O."""
+
+import re
+from collections.abc import Iterable
+from itertools import count
+
+from pic.model import names
+from pic.model.ingress import Service
+from pic.model.notices import Ref
+
+# The name of a Service has at most 63 characters, and this leaves room for a number.
+_LONGEST_NAME = 58
+
+
+class ExternalServices:
+    """Gives each address a name that no other Service of its namespace has.
+
+    Attributes:
+        namespace: Where the objects of a host go that leads to no Service of the cluster.
+        is_new: Whether that namespace has to be created.
+    """
+
+    def __init__(self, namespace: str, services: Iterable[Service], *, is_new: bool) -> None:
+        self.namespace = namespace
+        self.is_new = is_new
+        self._addresses = {(it.namespace, it.name): it.external_name for it in services}
+
+    def name(self, namespace: str, subject: str, address: str) -> Ref:
+        """Return the Service for an address. `subject` is that address, or a public port."""
+        stem = re.sub("[^a-z0-9]+", "-", f"pangolin-{subject}")[:_LONGEST_NAME].rstrip("-")
+        candidates = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
+        name = next(
+            it for it in candidates if self._addresses.get((namespace, it), address) == address
+        )
+        self._addresses[namespace, name] = address
+        return Ref(names.SERVICE, namespace, name)

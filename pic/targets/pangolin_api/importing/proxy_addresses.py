@@ -1,0 +1,108 @@
+"""Recognises the addresses of the cluster's ingress controllers and Gateways. No I/O.
+
+pic checks the routes and filters behind a proxy only if a host leads to the proxy's Service. As a
+plain address, a proxy would serve whatever route names the host, with no check. So a target that
+may be a proxy never moves as it is. In doubt, an address counts as a proxy's.
+"""
+
+import shlex
+
+from pic.model import names
+from pic.model.backends import Backend
+from pic.model.ingress import Key
+from pic.model.notices import Ref
+from pic.model.plan import Snapshot
+from pic.model.published import Published
+from pic.planning.hosts import cluster_addresses
+from pic.planning.hosts.proxies.index import ProxyIndex
+from pic.planning.hosts.proxies.routes import ProxyRoutes
+from pic.settings.parse import Settings
+from pic.snapshot.loose import maps_at, part
+from pic.targets.pangolin_api.importing.destinations import Destination, site_title
+from pic.targets.pangolin_api.importing.manifests import Objects
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError
+
+_WEB_PORTS = (80, 443)
+
+
+class ProxyAddresses:
+    """Every address by which a site may reach a proxy of the cluster."""
+
+    def __init__(
+        self, published: Published, snapshot: Snapshot, settings: Settings, objects: Objects
+    ) -> None:
+        self._published = published
+        self._domain = settings.cluster_domain
+        self._objects = objects
+        self._services = snapshot.services_by_key()
+        self._routes = ProxyRoutes(snapshot)
+        self._proxies = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
+        self._proxies.update(*ProxyIndex(snapshot, settings).services.values())
+        # A proxy in the network of its nodes shows its addresses only in a status.
+        self._in_status = {address for it in snapshot.gateways for address in it.addresses}
+        for ingress in (*snapshot.ingresses, *snapshot.unchosen):
+            if ingress.kind == names.INGRESS and not ingress.has_own_address:
+                self._in_status.update(ingress.addresses)
+
+    def check(self, destination: Destination) -> None:
+        """Raise a `CannotMoveError` if a target that would keep its address may be a proxy."""
+        for target in destination.targets:
+            if destination.endpoint(target):
+                continue
+            address = self._resolved(target.ip.lower())
+            found = [it for it in sorted(self._proxies) if self._is_of(it, address, target.port)]
+            if found or self._is_of_unknown_proxy(address, target.port):
+                raise CannotMoveError(self._why(target, found[0] if found else None, destination))
+
+    def _resolved(self, address: str) -> str:
+        """Return where an address leads if it names an ExternalName Service; else the same."""
+        labels = address.split(".")
+        key = cluster_addresses.named_service(address)
+        if len(labels) == 2:
+            key = labels[1], labels[0]
+        service = self._services.get(key) if key else None
+        return service.external_name.lower() if service and service.external else address
+
+    def _is_of(self, key: Key, address: str, port: int) -> bool:
+        """Say whether an address and a port may lead to the Service of a proxy."""
+        namespace, name = key
+        if key == cluster_addresses.named_service(address):
+            return True
+        spec = part(self._objects.body(Ref(names.SERVICE, namespace, name)), "spec")
+        # pic does not read the nodes, so a node's port counts at every address.
+        if any(it.get("nodePort") == port for it in maps_at(spec, "ports")):
+            return True
+        service = self._services.get(key)
+        if service is None:
+            return address in (name, f"{name}.{namespace}")
+        spellings = [name, f"{name}.{namespace}", service.external_name, *service.addresses]
+        if isinstance(further := spec.get("externalIPs"), list):
+            spellings += further
+        return address in spellings and any(port in (it.port, it.target) for it in service.ports)
+
+    def _is_of_unknown_proxy(self, address: str, port: int) -> bool:
+        """Say whether a status has an address, or a route serves it as a name in the LAN."""
+        if port not in _WEB_PORTS:
+            return False
+        return address in self._in_status or any(
+            it.host == address for it in self._routes.at(address)
+        )
+
+    def _why(self, target: Backend, proxy: Key | None, destination: Destination) -> str:
+        """Return the reason for a target, with the step that would let its host move."""
+        whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
+        reason = (
+            f"{target.ip}:{target.port} may be {whose}, and pic checks a proxy's routes only for a"
+            " host that leads to its Service"
+        )
+        outside = [site_title(self._published, it.id) for it in destination.outside_sites]
+        condition = f"If the site {' and '.join(outside)} resolves the cluster's names"
+        if outside and cluster_addresses.endpoint_of(target, self._services.values(), None):
+            return f"{reason}. {condition}, add --site {shlex.quote(','.join(outside))}"
+        if cluster_addresses.named_service(target.ip):
+            return f"{reason}. pic finds no such Service with that port"
+        name = f"{proxy[1]}.{proxy[0]}.svc.{self._domain}" if proxy else "the proxy's Service"
+        service = f"{name} and a port of that Service"
+        if outside:
+            return f"{reason}. {condition}, change the target to {service} in the dashboard"
+        return f"{reason}. Change the target to {service} in the dashboard"

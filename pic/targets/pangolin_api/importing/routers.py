@@ -1,0 +1,132 @@
+"""Says how the router that Pangolin builds for a planned target differs from the old one. No I/O.
+
+Two targets are equal if Pangolin gives its proxy the same rule and the same middleware for them,
+however their fields spell that.
+"""
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pic.model.backends import Backend
+from pic.model.proxies import MatchKind
+from pic.planning.hosts import reached
+from pic.planning.sources import paths
+from pic.planning.sources.access_values import STRIP
+from pic.targets.pangolin_api.importing.proposals import CannotMoveError
+
+_GROUP = re.compile(r"\$\{?(\w+)\}?")
+
+
+class _Rule(NamedTuple):
+    """The requests that a router gets. The whole host is the prefix `/`."""
+
+    match: str
+    path: str
+
+
+class _Middleware(NamedTuple):
+    """How a router changes the path of a request.
+
+    Attributes:
+        pattern: The expression whose match is replaced, or the prefix that is stripped.
+        replacement: What takes its place.
+        strips: Whether the proxy strips a prefix. Only then does it set `X-Forwarded-Prefix`.
+    """
+
+    pattern: str
+    replacement: str
+    strips: bool = False
+
+
+def differences(old: Backend, new: Backend) -> Iterator[str]:
+    """Yield how the router of a target changes. `new` is the planned target for the same path.
+
+    Raises:
+        CannotMoveError: The backend would get other requests, or get them at other paths.
+    """
+    rule = _rule(old)
+    if rule != _rule(new):
+        yield _new_rule(rule, new)
+    middleware, new_middleware = _middleware(old), _middleware(new)
+    if middleware == new_middleware:
+        return
+    if middleware is None or new_middleware is None or rule.match == "regex":
+        raise CannotMoveError(f"an Ingress cannot say how it rewrites the path {rule.path}")
+    if middleware.strips:
+        yield (
+            f"requests for {rule.path} get the header X-Replaced-Path in place of"
+            " X-Forwarded-Prefix"
+        )
+    for path in _samples(rule):
+        before, after = _arrival(middleware, path), _arrival(new_middleware, path)
+        if before == after:
+            continue
+        change = f"{path} arrives as {after} in place of {before}"
+        if _elements(before) != _elements(after):
+            raise CannotMoveError(f"an Ingress cannot say its rewrite: {change}")
+        yield change
+
+
+def _new_rule(rule: _Rule, new: Backend) -> str:
+    """Return the words for a rule that pic writes in another way."""
+    # The proxy compares with the decoded path. pic's spelling would wake a dead route.
+    if "%" in rule.path:
+        raise CannotMoveError(f"its path {rule.path} matches nothing now, and would match then")
+    if rule.match == "prefix" and reached.match_of(new).kind is MatchKind.ELEMENTS:
+        return f"the prefix {rule.path} no longer matches paths such as {rule.path}x"
+    return f"the path {rule.path} becomes the expression {new.path}, which matches the same"
+
+
+def _rule(target: Backend) -> _Rule:
+    if not (target.path and target.match):
+        return _Rule("prefix", "/")
+    if target.match == "regex":
+        return _Rule("regex", target.path)
+    return _Rule(target.match, f"/{target.path.removeprefix('/')}")
+
+
+def _middleware(target: Backend) -> _Middleware | None:
+    """Return the middleware that Pangolin builds for a target; None if it builds none."""
+    kind, new = target.rewrite_type, target.rewrite
+    if not (kind and new and target.path and target.match):
+        return None
+    rule = _rule(target)
+    if kind != "regex":
+        new = f"/{new.removeprefix('/')}"
+    # With the type `exact`, even a prefix or an expression is taken as one literal path.
+    if "exact" in (kind, rule.match):
+        return _Middleware(f"^{paths.quote(rule.path)}$", new)
+    if rule.match == "regex":
+        return _Middleware(paths.unmarked(rule.path), new)
+    if kind == STRIP:
+        return _Middleware(rule.path, "" if new == "/" else new, strips=True)
+    rest = "$1" if kind == "prefix" else ""
+    return _Middleware(f"^{paths.quote(rule.path)}(.*)", new + rest)
+
+
+def _samples(rule: _Rule) -> list[str]:
+    """Return some requests that an exact path or a prefix matches."""
+    if rule.match == "exact":
+        return [rule.path]
+    stem = rule.path.rstrip("/")
+    return list(dict.fromkeys((rule.path, f"{stem}/", f"{stem}/x")))
+
+
+def _arrival(middleware: _Middleware, path: str) -> str:
+    """Return the path at which a backend gets a request. The pattern is none of a user's."""
+    if middleware.strips:
+        rest = path.removeprefix(middleware.pattern)
+        if rest:
+            rest = f"/{rest.removeprefix('/')}"
+        return middleware.replacement + rest or "/"
+    found = re.match(middleware.pattern, path)
+    if found is None:
+        return path
+    groups = {str(at): it or "" for at, it in enumerate((found[0], *found.groups()))}
+    start = _GROUP.sub(lambda it: groups.get(it[1], ""), middleware.replacement)
+    return start + path[found.end() :] or "/"
+
+
+def _elements(path: str) -> list[str]:
+    return [it for it in path.split("/") if it]

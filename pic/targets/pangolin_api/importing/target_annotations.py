@@ -1,0 +1,83 @@
+"""Says how an Ingress writes the path, scheme, rewrite and health check of one target. No I/O."""
+
+from collections.abc import Mapping
+
+from pic.model.backends import Backend
+from pic.model.ingress import Service
+from pic.planning.sources import paths
+from pic.planning.sources.access_values import STRIP
+from pic.settings.field import Scheme
+from pic.settings.parse import Settings
+
+# Annotations without their prefix. One whose value is empty or false is left out.
+Values = Mapping[str, object]
+SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
+_EXPRESSION = "ImplementationSpecific"
+
+
+def of(target: Backend, service: Service, settings: Settings, *, leaves_check: bool) -> Values:
+    """Return the annotations that apply only to the paths of their own Ingress.
+
+    With `leaves_check`, there is none for the health check, so pic leaves that as it is.
+    """
+    _, path_type = path_of(target)
+    return {
+        "backend-scheme": _scheme(target, service, settings),
+        "path-regex": path_type == _EXPRESSION,
+        **_of_rewrite(target, path_type),
+        **({} if leaves_check else _of_check(target)),
+    }
+
+
+def path_of(target: Backend) -> tuple[str, str]:
+    """Return the path of an Ingress for a target, and its type. It always begins with a slash."""
+    if not (target.path and target.match):
+        return "/", "Prefix"
+    if target.match == "regex":
+        # pic anchors an expression at the start, and takes `/` alone for the whole host.
+        if target.path.startswith("^/") and target.path != "^/" and target.path[2] != "^":
+            return target.path.removeprefix("^"), _EXPRESSION
+        return paths.FREE_EXPRESSION + target.path, _EXPRESSION
+    path = f"/{target.path.removeprefix('/')}"
+    if target.match == "exact":
+        return path, "Exact"
+    # The Prefix `/api/` would also match `/api`.
+    if path != "/" and path.endswith("/"):
+        return paths.quote(path), _EXPRESSION
+    return path, "Prefix"
+
+
+def _scheme(target: Backend, service: Service, settings: Settings) -> Scheme | None:
+    """Return the value of `backend-scheme`; None if the stack's default serves."""
+    if target.method != settings.backend_scheme or any(it.app_protocol for it in service.ports):
+        return SCHEMES.get(target.method)
+    return None
+
+
+def _of_rewrite(target: Backend, path_type: str) -> Values:
+    """Return the annotations for the rewrite of a target. One without a new path does nothing."""
+    kind, new = target.rewrite_type, target.rewrite
+    if not (kind and new):
+        return {}
+    if kind != "regex":
+        new = f"/{new.removeprefix('/')}"
+    if kind == STRIP and target.match == "prefix" and path_type == _EXPRESSION:
+        # The expression takes the final slash of the prefix, so the new path brings one.
+        new = f"{new.rstrip('/')}/"
+    return {"rewrite-type": kind, "rewrite-path": new}
+
+
+def _of_check(target: Backend) -> Values:
+    """Return the annotations for the health check of a target."""
+    check = target.health
+    # pic leaves a check alone that it cannot describe, which has no path.
+    if not (check and check.path):
+        return {}
+    is_tcp = check.mode == "tcp"
+    return {
+        "health-check-mode": is_tcp and check.mode,
+        "health-check-path": not is_tcp and check.path,
+        "health-check-interval": check.interval,
+        "health-check-port": check.port,
+        "health-check-status": check.status,
+    }
