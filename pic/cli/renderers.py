@@ -51,6 +51,9 @@ class GitLabSchedule(Schedule):
     place = "project's CI/CD variable PIC_ACKNOWLEDGE"
 
 
+_SCHEDULES = {"github": Schedule, "gitlab": GitLabSchedule, "gitea": Schedule, "forgejo": Schedule}
+
+
 def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[Renderer]:
     if environment.get(SCHEDULE_VARIABLE):
         return GitLabSchedule if environment.get("GITLAB_CI") else Schedule
@@ -68,7 +71,7 @@ def _by_workflow(stack: str | None) -> type[Renderer]:
     names = [short_name(stack)] if stack else stacks(Path())
     if len(names) != 1:
         return Renderer
-    for forge, kind in (("github", Schedule), ("gitlab", GitLabSchedule)):
+    for forge, kind in _SCHEDULES.items():
         file = Path(single_path(forge, "schedule", names[0]))
         with contextlib.suppress(OSError):
             if file.is_file() and b"--state-namespace=" in file.read_bytes():

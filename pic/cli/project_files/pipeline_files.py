@@ -11,11 +11,11 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from pic.cli import shipped
-from pic.cli.project_files import gitlab_stages
+from pic.cli.project_files import forges, gitlab_stages
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 
-_WORKFLOWS, _PIPELINE, _MAIN = ".github/workflows", "pic.gitlab-ci.yml", gitlab_stages.MAIN
+_PIPELINE, _MAIN = "pic.gitlab-ci.yml", gitlab_stages.MAIN
 _SCRIPTS = ("deploy/ci/install.sh", "deploy/ci/job.py", "deploy/backends.txt")
 # The folder of the copy, and its files.
 _COPIES = {
@@ -24,7 +24,11 @@ _COPIES = {
 }
 # The workflows of the full pipeline that do the work of each choice of --only.
 _FULL_WORKFLOWS = {"review": "pic-preview.yml", "schedule": "pic-up.yml"}
-FORGES = tuple(_COPIES)
+# What could not work on a forge: no job there reads a snapshot, and Forgejo has no workflow_run.
+_LEFT_OUT = {
+    forges.GITEA: ("pic-snapshot.yml",),
+    forges.FORGEJO: ("pic-snapshot.yml", "pic-comment.yml"),
+}
 _ON_GITHUB = re.compile(r"(?:https://|ssh://git@)github\.com/([\w.-]+/[\w.-]+?)(?:\.git)?/?")
 _REQUIREMENT = re.compile(r"^[^#\n]*pangolin.ingress.controller.*", re.IGNORECASE | re.MULTILINE)
 _ONLY_PIC = re.compile(r"include:\s*(?:- local: pic[\w.-]*\.gitlab-ci\.yml\s*)*")
@@ -42,11 +46,11 @@ def write(root: Path, stack: str, forge: str) -> Iterator[str]:
         yield from _write(root, stack, forge)
 
 
-def single_path(forge: str, part: str, stack: str) -> str:
-    """Return the file of a stack's review or schedule, as `--only` writes it."""
-    if forge == "github":
-        return f"{_WORKFLOWS}/pic-{part}-{stack}.yml"
-    return f"pic-{part}-{stack}.gitlab-ci.yml"
+def single_path(forge: str, part: str, stack: str, root: Path = Path()) -> str:
+    """Return the file of a stack's review or schedule, as `--only` writes it in `root`."""
+    if forge == forges.GITLAB:
+        return f"pic-{part}-{stack}.gitlab-ci.yml"
+    return f"{forges.folder(root, forge)}/pic-{part}-{stack}.yml"
 
 
 def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> None:
@@ -58,11 +62,13 @@ def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> N
     name = stack.rpartition("/")[2]
     with explained_errors():
         if only:
-            full = f"{_WORKFLOWS}/{_FULL_WORKFLOWS[only]}" if forge == "github" else _PIPELINE
+            full = _PIPELINE
+            if forge != forges.GITLAB:
+                full = f"{forges.folder(root, forge)}/{_FULL_WORKFLOWS[only]}"
             paths = [Path(full), Path(full).with_name(_named(Path(full).name, name))]
             found = [str(it) for it in paths if name in _STACK.findall(_text(root / it))]
         else:
-            singles = (single_path(forge, part, name) for part in _FULL_WORKFLOWS)
+            singles = (single_path(forge, part, name, root) for part in _FULL_WORKFLOWS)
             found = [it for it in singles if (root / it).exists()]
     if found:
         problem = f"stack {name} already has such a job, and would run it twice"
@@ -84,8 +90,10 @@ def explained_errors() -> Iterator[None]:
 
 def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     organization, _, name = stack.rpartition("/")
-    pin, second = _pin(), is_second(root, name, forge)
-    files = (_github if forge == "github" else _gitlab)(name if second else "", pin)
+    # pic's own action names other actions in a way that only GitHub is sure to resolve.
+    pin = None if forge in forges.LIKE_GITEA else _pin()
+    second = name if is_second(root, name, forge) else ""
+    files = _gitlab(second, pin) if forge == forges.GITLAB else _github(root, forge, second, pin)
     inputs = rf'\1stack: "{name}"' + (
         rf'\n\1organization: "{organization}"' if organization else ""
     )
@@ -98,7 +106,8 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
         yield from include(root, next(iter(files)))
     if is_new:
         yield from _source(root, forge, pin)
-    yield _secrets(forge, name if second else "")
+    yield from forges.advice(root, forge)
+    yield _secrets(forge, second)
     yield (
         f"For the next steps, see {wording.command('help')} pipelines and"
         f" {wording.command('help')} pipelines#secrets"
@@ -110,7 +119,7 @@ def _secrets(forge: str, second: str) -> str:
         "the credentials of the state backend, and PANGOLIN_API_KEY or PIHOLE_PASSWORD if a target"
         " needs it"
     )
-    if forge == "github":
+    if forge != forges.GITLAB:
         own = f". For this stack, all their names end with {ending(second)}" if second else ""
         names = "KUBECONFIG_READ and KUBECONFIG_WRITE"
         return f"Before you merge, store the secrets {names}, {others}{own}"
@@ -130,20 +139,21 @@ def _pin() -> tuple[str, str] | None:
 
 def is_second(root: Path, stack: str, forge: str) -> bool:
     """Say whether the files need the stack in their names, because another stack came first."""
-    if forge == "github":
-        plain = [root / _WORKFLOWS / source.name for source in _workflows()]
-    else:
+    if forge == forges.GITLAB:
         plain = [root / _PIPELINE]
+    else:
+        plain = [root / forges.folder(root, forge) / source.name for source in _workflows(forge)]
     if any((path.parent / _named(path.name, stack)).exists() for path in plain):
         return True
     stacks = {it for path in plain for it in _STACK.findall(_text(path))}
     if stacks:
         return stack not in stacks
-    return any(root.glob(single_path(forge, "schedule", "*")))
+    return any(root.glob(single_path(forge, "schedule", "*", root)))
 
 
-def _workflows() -> list[Path]:
-    return sorted((shipped.ROOT / "deploy/ci/github").glob("*.yml"))
+def _workflows(forge: str) -> list[Path]:
+    sources = sorted((shipped.ROOT / "deploy/ci/github").glob("*.yml"))
+    return [it for it in sources if it.name not in _LEFT_OUT.get(forge, ())]
 
 
 def _named(file: str, second: str) -> str:
@@ -155,10 +165,10 @@ def ending(stack: str) -> str:
     return "_" + re.sub(r"\W", "_", stack).upper()
 
 
-def _github(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
-    files = {}
-    for source in _workflows():
-        text = _text(source)
+def _github(root: Path, forge: str, second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
+    files, folder = {}, forges.folder(root, forge)
+    for source in _workflows(forge):
+        text = forges.adapted(_text(source), forge).replace(forges.GITHUB_FOLDER, folder)
         if pin:
             text = text.replace("./.github/actions/pic", f"{'@'.join(pin)} # a commit of pic")
         if second:
@@ -166,7 +176,7 @@ def _github(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
             text = re.sub(r"(\{\{ (?:secrets|vars)\.\w+)", rf"\1{ending(second)}", text)
             text = re.sub(r'(?m)((?:^name: |workflows: \[")pic \w+)', rf"\1 {second}", text)
             text = re.sub(r"\b(pic-[a-z]+)\.yml", rf"\1-{second}.yml", text)
-        files[f"{_WORKFLOWS}/{_named(source.name, second)}"] = text
+        files[f"{folder}/{_named(source.name, second)}"] = text
     return files
 
 
@@ -215,9 +225,10 @@ def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str
             " make sure that the jobs can read it"
         )
         return
-    folder, names = _COPIES[forge]
+    folder, names = _COPIES[forges.templates(forge)]
     for name in names:
-        yield create(root, f"{folder}/{name}", (shipped.ROOT / name).read_text(encoding="utf-8"))
+        text = (shipped.ROOT / name).read_text(encoding="utf-8")
+        yield create(root, f"{folder}/{name}", forges.adapted(text, forge))
     yield installed_pic(root)
 
 

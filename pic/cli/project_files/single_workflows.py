@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pic.backend import location, stores
 from pic.cli import shipped
-from pic.cli.project_files import flux, gitlab_stages, pipeline_files, requirements, wheel
+from pic.cli.project_files import flux, forges, gitlab_stages, pipeline_files, requirements, wheel
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 from pic.settings import project_file
@@ -40,12 +40,12 @@ def review(root: Path, stack: str, forge: str) -> Iterator[str]:
     name = short_name(stack)
     with pipeline_files.explained_errors():
         values, entry = {}, ""
-        if not os.path.lexists(root / pipeline_files.single_path(forge, REVIEW, name)):
+        if not os.path.lexists(root / pipeline_files.single_path(forge, REVIEW, name, root)):
             values["PIC"], lines = _provide_pic(root)
             entry = flux.entry(root)
             yield from lines
         text = _filled(forge, REVIEW, NAME=name, STAGE=gitlab_stages.choose(root, "test"), **values)
-        text = flux.with_flate(text, forge, entry) if entry else text
+        text = flux.with_flate(text, forges.templates(forge), entry) if entry else text
         yield from _write(root, name, forge, REVIEW, text)
     if entry:
         yield (
@@ -110,11 +110,11 @@ def schedule(
         stage = gitlab_stages.choose(root, "deploy")
         text = _filled(forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope, STAGE=stage)
         text = _with_packages(text, root, backend)
-        if forge == "github":
-            ending = pipeline_files.ending(name) if is_second else ""
-            text, todo = _with_github_secrets(text, secrets, ending)
-        else:
+        if forge == forges.GITLAB:
             text, todo = _with_gitlab_variables(text, secrets, scope)
+        else:
+            ending = pipeline_files.ending(name) if is_second else ""
+            text, todo = _with_secrets(text, forge, secrets, ending)
         yield from _write(root, name, forge, SCHEDULE, text)
         yield pipeline_files.installed_pic(root)
     if not backend:
@@ -155,7 +155,7 @@ def _state_secrets(root: Path, backend: str, environment: Mapping[str, str]) -> 
 
 def _is_second(root: Path, name: str, forge: str) -> bool:
     """Say whether the secrets need the name of the stack, because another stack came first."""
-    own = root / pipeline_files.single_path(forge, SCHEDULE, name)
+    own = root / pipeline_files.single_path(forge, SCHEDULE, name, root)
     if own.is_file():
         text = own.read_text(encoding="utf-8", errors="replace")
         return f"WRITE{pipeline_files.ending(name)}" in text or f"pic-{name}-write" in text
@@ -173,11 +173,14 @@ def _with_packages(text: str, root: Path, backend: str) -> str:
     return text.replace("__FILES__", ".venv/lib/*/site-packages/pic_files")
 
 
-def _with_github_secrets(text: str, secrets: list[str], ending: str) -> tuple[str, str]:
+def _with_secrets(text: str, forge: str, secrets: list[str], ending: str) -> tuple[str, str]:
     names = ["KUBECONFIG_WRITE", *secrets]
     lines = [f"{it}: ${{{{ secrets.{it}{ending} }}}}" for it in names]
     stored = ", ".join(it + ending for it in names)
-    todo = f"Store the secrets {stored} in the environment pic-write. Then commit and push"
+    place = "the environment pic-write"
+    if forge in forges.LIKE_GITEA:
+        place = "the repository, where everyone who may push can read them"
+    todo = f"Store the secrets {stored} in {place}. Then commit and push"
     return text.replace("# __SECRETS__", "\n          ".join(lines)), todo
 
 
@@ -191,13 +194,15 @@ def _with_gitlab_variables(text: str, secrets: list[str], scope: str) -> tuple[s
 
 
 def _filled(forge: str, part: str, **values: str) -> str:
-    text = (shipped.ROOT / f"deploy/ci/{part}/{forge}.yml").read_text(encoding="utf-8")
+    template = shipped.ROOT / f"deploy/ci/{part}/{forges.templates(forge)}.yml"
+    text = template.read_text(encoding="utf-8")
     return re.sub(r"__([A-Z]+)__", lambda it: values.get(it[1], it[0]), text)
 
 
 def _write(root: Path, name: str, forge: str, part: str, text: str) -> Iterator[str]:
-    path = pipeline_files.single_path(forge, part, name)
-    yield pipeline_files.create(root, path, text)
+    path = pipeline_files.single_path(forge, part, name, root)
+    yield pipeline_files.create(root, path, forges.adapted(text, forge))
+    yield from forges.advice(root, forge)
     if forge == "gitlab":
         yield from pipeline_files.include(root, path, may_append=True)
     if not (root / ".git").exists():

@@ -10,7 +10,7 @@ from pathlib import Path
 from pic.backend import location
 from pic.backend.command import Command
 from pic.cli import common, foreign, naming, screen
-from pic.cli.project_files import pipeline_files, scaffold, single_workflows
+from pic.cli.project_files import forges, pipeline_files, scaffold, single_workflows
 from pic.cli.setup import backend, bind, questions, remedies, tenants, tools
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
@@ -111,7 +111,7 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--ci",
-        choices=tuple(pipeline_files.FORGES),
+        choices=forges.ALL,
         help="also write pipelines that review pull requests, and deploy on a schedule",
     )
     verb.add_argument(
@@ -140,7 +140,7 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the project and the stack file, and print what is still missing."""
     if options.only and not options.ci:
-        raise SettingsError(["--only needs --ci github or --ci gitlab"])
+        raise SettingsError([f"--only needs --ci, with one of {', '.join(forges.ALL)}"])
     if options.plugins:
         return _install_plugins(options, environment)
     if options.from_chart:

@@ -1,0 +1,67 @@
+"""Knows where each forge reads its workflows, and how its runner finds an action."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from pic.core import wording
+
+GITHUB, GITLAB, GITEA, FORGEJO = "github", "gitlab", "gitea", "forgejo"
+ALL = (GITHUB, GITLAB, GITEA, FORGEJO)
+# They run GitHub's workflows, but have no environments.
+LIKE_GITEA = (GITEA, FORGEJO)
+GITHUB_FOLDER = ".github/workflows"
+# A forge reads only the first of its folders that the commit has.
+_FOLDERS = {
+    GITHUB: (GITHUB_FOLDER,),
+    GITEA: (".gitea/workflows", GITHUB_FOLDER),
+    FORGEJO: (".forgejo/workflows", ".gitea/workflows", GITHUB_FOLDER),
+}
+_SHORT_ACTION = re.compile(r"""^( *(?:- +)?uses: +["']?)(?=[\w-]+/)""", re.MULTILINE)
+
+
+def templates(forge: str) -> str:
+    """Return the forge whose templates this one runs."""
+    if forge in LIKE_GITEA:
+        return GITHUB
+    return forge
+
+
+def folder(root: Path, forge: str) -> str:
+    """Return the folder for a workflow. A new one would hide the workflows of a later one."""
+    for name in _FOLDERS[forge]:
+        if _has_files(root / name):
+            return name
+    return _FOLDERS[forge][0]
+
+
+def _has_files(path: Path) -> bool:
+    # Git keeps no empty folder, so the forge never sees one.
+    return any(it.is_file() for it in path.rglob("*"))
+
+
+def adapted(text: str, forge: str) -> str:
+    """Return a workflow or an action of GitHub, so that the runner of a forge finds its actions."""
+    if forge not in LIKE_GITEA:
+        return text
+    # The server chooses where a short name leads, and Forgejo's choice has only some actions.
+    return _SHORT_ACTION.sub(r"\1https://github.com/", text)
+
+
+def advice(root: Path, forge: str) -> Iterator[str]:
+    """Yield what could keep the written workflows from starting."""
+    if forge in LIKE_GITEA:
+        yield (
+            "The runner needs the label ubuntu-24.04, Node, git, and Python 3.11 or newer with"
+            f" venv. See {wording.command('help')} pipelines#gitea"
+        )
+    if forge != GITHUB:
+        return
+    hidden = [it for it in LIKE_GITEA if _has_files(root / _FOLDERS[it][0])]
+    if hidden:
+        readers = "Gitea and Forgejo ignore" if GITEA in hidden else "Forgejo ignores"
+        yield (
+            f"Warning: {readers} {GITHUB_FOLDER}, because this repository has"
+            f" {_FOLDERS[hidden[0]][0]}. Unless it is on GitHub, delete pic's workflows, and"
+            f" repeat this command with --ci {hidden[0]}"
+        )

@@ -1,0 +1,140 @@
+"""Tests the files of `pic init --ci gitea` and `--ci forgejo`, and the folders that hide others."""
+
+import re
+from argparse import Namespace
+from pathlib import Path
+
+import pytest
+import yaml
+
+from pic.cli import renderers
+from pic.cli.main import main
+from pic.cli.project_files import forges, pipeline_files, single_workflows
+from pic.core import origin, wording
+from pic.core.origin import Origin
+from pic.settings.parse import parse
+from tests.support.wording import says
+
+FORGEJO, GITEA, GITHUB = ".forgejo/workflows", ".gitea/workflows", ".github/workflows"
+
+
+@pytest.fixture(autouse=True)
+def installed(tmp_path, monkeypatch):
+    found = Origin("git", "https://github.com/acme/pic", "c" * 40)
+    monkeypatch.setattr(origin, "origin", lambda: found)
+    monkeypatch.chdir(tmp_path)
+
+
+def write(forge, only, stack="prod"):
+    if only == "review":
+        return list(single_workflows.review(Path.cwd(), stack, forge))
+    if only == "schedule":
+        settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
+        home = {"HOME": str(Path.cwd())}
+        return list(single_workflows.schedule(Path.cwd(), stack, forge, settings, home))
+    return list(pipeline_files.write(Path.cwd(), stack, forge))
+
+
+def add_workflows(*folders):
+    for folder in folders:
+        Path(folder).mkdir(parents=True)
+        Path(folder, "test.yml").touch()
+
+
+def workflows():
+    return sorted(Path().glob(".*/workflows/pic-*"))
+
+
+@pytest.mark.parametrize("only", ["review", "schedule", None])
+@pytest.mark.parametrize(
+    ("forge", "present", "read"),
+    [
+        ("gitea", [], GITEA),
+        ("gitea", [GITHUB], GITHUB),
+        ("gitea", [FORGEJO, GITEA, GITHUB], GITEA),
+        ("forgejo", [], FORGEJO),
+        ("forgejo", [GITHUB], GITHUB),
+        ("forgejo", [GITEA, GITHUB], GITEA),
+        ("forgejo", [FORGEJO, GITEA], FORGEJO),
+    ],
+)
+def test_the_workflows_go_where_the_forge_reads_and_hide_no_other(forge, present, read, only):
+    add_workflows(*present)
+
+    write(forge, only)
+    first = workflows()
+    write(forge, only)
+
+    assert ({str(it.parent) for it in first}, workflows()) == ({read}, first)
+
+
+def test_an_empty_folder_does_not_count_because_git_does_not_keep_it():
+    Path(GITEA).mkdir(parents=True)
+    add_workflows(GITHUB)
+
+    assert forges.folder(Path(), "gitea") == GITHUB
+    assert list(forges.advice(Path(), "github")) == []
+
+
+@pytest.mark.parametrize("forge", forges.LIKE_GITEA)
+@pytest.mark.parametrize("only", ["review", "schedule", None])
+def test_each_action_has_its_whole_url_or_is_in_the_repository(forge, only):
+    write(forge, only)
+
+    files = [*workflows(), *Path().rglob("action.yml")]
+    used = re.findall("'uses': '(.*?)'", str([yaml.safe_load(it.read_text()) for it in files]))
+    assert {it for it in used if not it.startswith("https://github.com/")} == {
+        f"./{it.parent}" for it in files if it.name == "action.yml"
+    }
+    assert [it for it in used if "acme/pic" in it] == []
+    assert used
+
+
+@pytest.mark.parametrize(
+    ("forge", "jobs"),
+    [("gitea", ["comment", "drift", "preview", "up"]), ("forgejo", ["drift", "preview", "up"])],
+)
+def test_the_full_pipeline_has_only_what_can_run_and_reviews_its_own_files(forge, jobs):
+    write(forge, None)
+
+    assert [it.stem.removeprefix("pic-") for it in workflows()] == jobs
+    preview = yaml.safe_load(Path(f".{forge}/workflows/pic-preview.yml").read_text())
+    assert f".{forge}/workflows/pic-*" in preview[True]["pull_request"]["paths"]
+
+
+@pytest.mark.parametrize("only", ["schedule", None])
+def test_a_second_stack_has_its_own_secrets(only):
+    write("forgejo", only)
+
+    assert "_LAB" in "".join(write("forgejo", only, "lab"))
+
+
+def test_the_schedule_names_the_runner_and_the_place_of_the_secrets():
+    assert says(write("gitea", "schedule"), "ubuntu-24.04", "in the repository")
+
+
+def test_no_job_is_added_beside_the_full_pipeline(capsys):
+    write("forgejo", None)
+
+    assert main(["init", "--ci=forgejo", "--only=review"], {}) == 2
+    assert f"{FORGEJO}/pic-preview.yml" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("only", ["review", "schedule", None])
+@pytest.mark.parametrize("forge", forges.LIKE_GITEA)
+def test_github_warns_of_a_folder_that_hides_its_files(forge, only):
+    add_workflows(f".{forge}/workflows")
+
+    warnings = [it for it in write("github", only) if it.startswith("Warning")]
+
+    assert says(warnings, f".{forge}/workflows", f"--ci {forge}")
+    assert {str(it.parent) for it in workflows()} == {GITHUB}
+
+
+@pytest.mark.parametrize("forge", forges.LIKE_GITEA)
+def test_a_held_change_is_approved_through_the_schedule(forge):
+    write(forge, "schedule")
+
+    renderers.choose(Namespace(verb="diff", stack="prod"), {})
+
+    assert "input acknowledge" in wording.approval("12")
