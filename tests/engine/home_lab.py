@@ -1,13 +1,11 @@
-"""A cluster, and an organisation of 25 resources that someone has made by hand over the years."""
+"""A cluster at home and the machines beside it, with the names and addresses of each."""
 
 import json
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Mapping
 from typing import Any
 
 from dev.controlplane import ControlPlane
 from dev.gateway_api import objects
-from dev.pangolin_api.real import listing
 from tests.support.installed_gateways import CHART, OWNED, gateway_class
 from tests.support.routes import conditions, with_metadata
 
@@ -27,6 +25,20 @@ SERVICES = {
     "media/jellyfin": (8096,),
     "media/sonarr": (8989,),
     "media/books": (80,),
+    "media/radarr": (7878,),
+    "media/overseerr": (5055,),
+    "media/audiobooks": (13378,),
+    "media/navidrome": (4533,),
+    "games/minecraft": (19132,),
+    "chat/element": (80,),
+    "chat/mas": (8080,),
+    "chat/synapse": (8008,),
+    "docs/tasks": (80,),
+    "docs/links": (80,),
+    "docs/pdf": (8080,),
+    "dev/guacamole": (8080,),
+    "dev/tools": (80,),
+    "monitoring/speed": (80,),
     "docs/nextcloud": (80,),
     "docs/paperless": (8000,),
     "docs/wiki": (80,),
@@ -46,23 +58,54 @@ SERVICES = {
     "monitoring/status": (80,),
     "monitoring/uptime": (3011,),
 }
-MACHINES = {"nas.lan": (5000,), "assistant.lan": (8123,)}
+MACHINES = {
+    "nas.lan": (5000,),
+    "assistant.lan": (8123,),
+    "proxmox.lan": (443,),
+    "octopi.lan": (80,),
+    "camera.lan": (80,),
+}
 PORTS = {**SERVICES, **MACHINES}
 ADDRESSES = {name: f"10.0.77.{number}" for number, name in enumerate(PORTS, start=1)}
+# What speaks no HTTP.
+PROTOCOLS = {"dev/postgres": "tcp", "games/minecraft": "udp"}
+NODE = "10.0.78.1"
+# Traefik's load balancer has the address of the node, as on k3s.
+LOAD_BALANCERS = {
+    "kube-system/traefik": NODE,
+    "media/overseerr": "10.0.78.244",
+    "media/audiobooks": "10.0.78.245",
+}
+# The node's port for the first port of a Service.
+NODE_PORTS = {"kube-system/traefik": 30080, "media/radarr": 30878, "games/minecraft": 31132}
 TRAEFIK = "https://traefik.kube-system.svc.cluster.local:443"
 GATEWAY = "http://envoy-edge.envoy-gateway-system.svc.cluster.local:80"
-HEADER = "not-for-any-report"
 
 
-def names_of(backend: str) -> list[str]:
-    """Return each name by which newt, in the namespace docs, finds a Service or a machine."""
-    if backend == "nas.lan":
-        return [backend, "nas.default.svc.cluster.local"]
-    if backend in MACHINES:
-        return [backend]
-    namespace, name = backend.split("/")
-    names = [f"{name}.{namespace}{end}" for end in ("", ".svc", ".svc.cluster.local")]
-    return [*names, name] if namespace == "docs" else names
+def listeners() -> dict[tuple[str, int], str]:
+    """Return the Service or the machine that answers at each address and port."""
+    found = {(NODE, port): name for name, port in NODE_PORTS.items()}
+    for name, address in (*ADDRESSES.items(), *LOAD_BALANCERS.items()):
+        for port in PORTS[name]:
+            found[address, port] = name
+    return found
+
+
+def names_outside() -> dict[str, str]:
+    """Return the address of each name that a newt on a machine beside the cluster resolves."""
+    return {name: ADDRESSES[name] for name in MACHINES}
+
+
+def names_inside() -> dict[str, str]:
+    """Return the address of each name that a newt in the namespace docs resolves."""
+    found = {**names_outside(), "nas.default.svc.cluster.local": ADDRESSES["nas.lan"]}
+    for key in SERVICES:
+        namespace, name = key.split("/")
+        for end in ("", ".svc", ".svc.cluster.local"):
+            found[f"{name}.{namespace}{end}"] = ADDRESSES[key]
+        if namespace == "docs":
+            found[name] = ADDRESSES[key]
+    return found
 
 
 def fill_cluster(plane: ControlPlane, domain: str) -> None:
@@ -95,7 +138,9 @@ def fill_cluster(plane: ControlPlane, domain: str) -> None:
 
     plane.install_gateway_api()
     plane.install_proxy_kinds("traefik.io")
-    namespaces = {key.partition("/")[0] for key in SERVICES} - {"default", "kube-system"} | {"edge"}
+    namespaces = {key.partition("/")[0] for key in SERVICES} - {"default", "kube-system"}
+    # With the namespace lan, the machine octopi.lan looks like a Service.
+    namespaces |= {"edge", "lan"}
     ingress_class = {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "IngressClass",
@@ -127,6 +172,8 @@ def fill_cluster(plane: ControlPlane, domain: str) -> None:
             objects.gateway(),
             ingress("media/immich", "photos", entrypoints="websecure"),
             ingress("dev/ci", "ci"),
+            ingress("docs/tasks", "tasks"),
+            ingress("docs/links", "links"),
             ingress("default/blog", "blog"),
             ingress("shop/shop", "shop", {"/": "web", "/api": "api", "/admin": "admin"}),
             of_traefik(
@@ -146,6 +193,10 @@ def fill_cluster(plane: ControlPlane, domain: str) -> None:
         document = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
         plane.kubectl(*WAYS[way], "--filename=-", input=document)
     _report(plane, "edge", "gateway/public", _conditions("Accepted", "Programmed"))
+    for key, address in LOAD_BALANCERS.items():
+        namespace, name = key.split("/")
+        status = {"loadBalancer": {"ingress": [{"ip": address}]}}
+        _report(plane, namespace, f"service/{name}", status)
     parent = {"parentRef": objects.parent(), "controllerName": ENVOY}
     for name in ("grafana", "status", "alertmanager"):
         status = {"parents": [parent | _conditions("Accepted", "ResolvedRefs")]}
@@ -157,9 +208,16 @@ def _backend(namespace: str, name: str) -> Object:
 
 
 def _service(key: str) -> Object:
-    ports = [{"name": f"port-{it}", "port": it} for it in SERVICES[key]]
+    protocol = PROTOCOLS.get(key, "tcp").upper()
+    ports = [{"name": f"port-{it}", "port": it, "protocol": protocol} for it in SERVICES[key]]
     labels = {"kube-system/traefik": CHART, "envoy-gateway-system/envoy-edge": OWNED}
     spec = {"clusterIP": ADDRESSES[key], "ports": ports, "selector": {"app": key.split("/")[1]}}
+    if key in NODE_PORTS:
+        spec["type"] = "NodePort"
+        ports[0]["nodePort"] = NODE_PORTS[key]
+    if key in LOAD_BALANCERS:
+        # A port that Kubernetes chooses could be one of NODE_PORTS.
+        spec |= {"type": "LoadBalancer", "allocateLoadBalancerNodePorts": False}
     return with_metadata(objects.named("Service", key, spec), labels=labels.get(key, {}))
 
 
@@ -173,125 +231,4 @@ def _conditions(*kinds: str) -> Object:
 def _report(plane: ControlPlane, namespace: str, name: str, status: Object) -> None:
     """Write the status of an object, as its controller would."""
     patch = ("--subresource=status", "--type=merge", f"--patch={json.dumps({'status': status})}")
-    plane.kubectl("patch", name, "--namespace", namespace, *patch, "--field-manager=envoy-gateway")
-
-
-@dataclass
-class Dashboard:
-    """Makes resources over Pangolin's API, with the requests of its dashboard.
-
-    Attributes:
-        ask: Sends a method, a path and a body, and returns the data of the answer.
-        site: The site whose newt runs in the cluster.
-    """
-
-    ask: Callable[..., Any]
-    org: str
-    site: int
-    other_site: int
-    hosts: list[str] = field(default_factory=list)
-
-    def rows(self, kind: str) -> list[Object]:
-        return list(self.ask("GET", listing(self.org, kind))[kind])
-
-    def __post_init__(self) -> None:
-        self._domain = next(it for it in self.rows("domains") if it["verified"])
-        self.domain: str = self._domain["baseDomain"]
-
-    def host(self, word: str, *urls: str, rules: Sequence[str] = (), **fields: object) -> str:
-        """Make a host, which is public unless the fields differ, and return its path in the API."""
-        body = {"name": word.title(), "http": True, "protocol": "tcp", "subdomain": word}
-        path = self._create({**body, "domainId": self._domain["domainId"]})
-        self.ask("POST", path, {"sso": False, "applyRules": bool(rules), **fields})
-        for url in urls:
-            self.target(path, url)
-        for priority, rule in enumerate(rules, start=1):
-            parts = dict(zip(("action", "match", "value"), rule.split(), strict=True))
-            self.ask("PUT", f"{path}/rule", {**parts, "priority": priority})
-        self.hosts.append(f"{word}.{self.domain}")
-        return path
-
-    def port(self, number: int, url: str) -> None:
-        body = {"name": "Database", "http": False, "protocol": "tcp", "proxyPort": number}
-        self.target(self._create(body), url, method=None)
-
-    def private(self, name: str, mode: str, destination: str, **fields: object) -> None:
-        members = {"userIds": [], "roleIds": [self.role("Ops")], "clientIds": []}
-        body = {"name": name, "mode": mode, "destination": destination, "siteIds": [self.site]}
-        self.ask("PUT", f"/org/{self.org}/site-resource", {**body, **members, **fields})
-
-    def target(self, resource: str, url: str, **fields: object) -> None:
-        """Add a target. A path in its URL is the prefix of the requests that it gets."""
-        method, _, rest = url.partition("://")
-        address, slash, prefix = rest.partition("/")
-        ip, _, port = address.partition(":")
-        body = {"siteId": self.site, "method": method, "ip": ip, "port": int(port)}
-        if slash:
-            body |= {"path": f"/{prefix}", "pathMatchType": "prefix"}
-        if "hcPath" in fields:
-            body |= {"hcEnabled": True, "hcHostname": ip, "hcPort": int(port), "hcScheme": method}
-            body |= {"hcMode": "http", "hcMethod": "GET", "hcInterval": 30, "hcTimeout": 5}
-        self.ask("PUT", f"{resource}/target", {**body, **fields})
-
-    def role(self, name: str) -> int:
-        return next(int(it["roleId"]) for it in self.rows("roles") if it["name"] == name)
-
-    def _create(self, body: Object) -> str:
-        return f"/resource/{self.ask('PUT', f'/org/{self.org}/resource', body)['resourceId']}"
-
-
-def fill_organisation(made: Dashboard) -> None:
-    """Make the 25 resources."""
-    _behind_proxies(made)
-    _without_proxy(made)
-    made.port(15432, "tcp://postgres.dev.svc.cluster.local:5432")
-    made.private("Home network", "cidr", "192.168.1.0/24")
-    made.private("Shell", "host", "gitea.dev.svc.cluster.local", alias="shell.internal")
-
-
-def _behind_proxies(made: Dashboard) -> None:
-    ask, host = made.ask, made.host
-    user = next(it["id"] for it in made.rows("users") if not it.get("isOwner"))
-
-    photos = host("photos", TRAEFIK, sso=True, rules=["ACCEPT PATH share/*", "ACCEPT PATH /api/*"])
-    ask("POST", f"{photos}/roles", {"roleIds": [made.role("Devs"), made.role("Ops")]})
-    host("cloud", TRAEFIK, sso=True, rules=["DROP COUNTRY_IS_NOT DE", "ACCEPT PATH /api/*"])
-    host("sonarr", TRAEFIK, sso=True, rules=["ACCEPT PATH /*"])
-    host("ci", f"{TRAEFIK}/hook")
-    host("old", TRAEFIK, enabled=False)
-    host("blog", "http://traefik.kube-system.svc.cluster.local:80", rules=["DROP PATH /admin/*"])
-    host("books", "https://traefik.kube-system:443", sso=True)
-    at_address = f"https://{ADDRESSES['kube-system/traefik']}:443"
-    host("recipes", at_address, rules=["PASS COUNTRY DE", "DROP COUNTRY ALL"])
-    host("git", TRAEFIK, headers=[{"name": "X-Stage", "value": HEADER}])
-    basic = {"user": "scraper", "password": "made by hand", "extendedCompatibility": False}
-    ask("POST", f"{host('prometheus', TRAEFIK)}/header-auth", basic)
-    wiki = host("wiki", "https://traefik.kube-system.svc:443", sso=True, emailWhitelistEnabled=True)
-    ask("POST", f"{wiki}/users", {"userIds": [user]})
-    ask("POST", f"{wiki}/whitelist", {"emails": ["guest@example.org", "*@family.example.org"]})
-    ask("POST", f"{host('grafana', GATEWAY, sso=True)}/roles", {"roleIds": [made.role("Ops")]})
-    host("status", GATEWAY)
-
-
-def _without_proxy(made: Dashboard) -> None:
-    ask, host, target = made.ask, made.host, made.target
-
-    host("test", "http://whoami.default.svc.cluster.local:80")
-    host("shop", "http://web.shop.svc.cluster.local:80", "http://api.shop:8080/api")
-    paperless = host("paperless", sso=True, postAuthPath="/dashboard")
-    ask("POST", f"{paperless}/roles", {"roleIds": [made.role("Devs")]})
-    target(paperless, "http://paperless.docs.svc:8000", hcPath="/health", hcTimeout=9)
-    jellyfin = host("jellyfin", stickySession=True, rules=["ACCEPT CIDR 192.168.1.0/24"])
-    ask("POST", f"{jellyfin}/password", {"password": "made by hand"})
-    target(jellyfin, "http://jellyfin.media:8096", hcPath="/health")
-    target(jellyfin, "http://192.168.1.20:8096", enabled=False)
-    vault = host("vault", f"http://{ADDRESSES['default/vault']}:80", sso=True)
-    ask("POST", f"{vault}/pincode", {"pincode": "731942"})
-    notes = host("notes", "http://notes:80", sso=True, niceId="notes-of-a-blueprint")
-    ask("POST", f"{notes}/access-token", {"title": "For a guest"})
-    uptime = host(
-        "uptime", rules=["DROP PATH /admin/*"], applyRules=False, setHostHeader="inner.lan"
-    )
-    target(uptime, "http://uptime.monitoring.svc.cluster.local:3011", hcPath="/")
-    host("nas", "http://nas.lan:5000", sso=True, rules=["ACCEPT PATH /share/*"])
-    target(host("home"), f"http://{ADDRESSES['assistant.lan']}:8123", siteId=made.other_site)
+    plane.kubectl("patch", name, "--namespace", namespace, *patch, "--field-manager=controller")

@@ -1,44 +1,59 @@
-"""Gives the cluster of `home_lab` a newt and backends, so that a real Pangolin can reach them.
+"""Gives `home_lab` newts and backends, so that a real Pangolin can reach them.
 
-Each Service listens at its own address, which is added to the loopback interface. Only this newt
-knows their names: it has a hosts file of its own. Both need root, so use a network namespace.
+Each backend listens at its own address, which is added to the loopback interface. Each newt knows
+only the names in a hosts file of its own. Both need root, so use a network namespace.
 """
 
 import os
 import secrets
+import socket
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from dev.pangolin_api.real import Real
-from tests.engine.home_lab import ADDRESSES, PORTS, names_of
+from tests.engine.home_lab import PROTOCOLS, listeners
 from tests.engine.visited_site import variable
 from tests.engine.visiting import backend, echoing
 from tests.support.waiting import until
 
+_WITH_OWN_NAMES = """
+mount --bind "$0/hosts" /etc/hosts
+mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf
+exec "$@"
+"""
+
 
 @contextmanager
 def backends(folder: Path) -> Iterator[None]:
-    """Answer at each port of each Service and machine with its name."""
+    """Answer at each address and port with the name of its Service or machine."""
     with ExitStack() as stack:
-        for name, address in ADDRESSES.items():
+        for address in {address for address, _ in listeners()}:
             subprocess.run(["ip", "address", "replace", f"{address}/32", "dev", "lo"], check=True)
             stack.callback(subprocess.run, ["ip", "address", "del", f"{address}/32", "dev", "lo"])
-            for port in PORTS[name]:
-                if name == "dev/postgres":
-                    stack.enter_context(echoing("tcp", (address, port)))
-                else:
-                    stack.enter_context(backend(f"{name}:{port}", folder, (address, port)))
+        for (address, port), name in listeners().items():
+            if name in PROTOCOLS:
+                stack.enter_context(echoing(PROTOCOLS[name], (address, port)))
+            else:
+                stack.enter_context(backend(f"{name}:{port}", folder, (address, port)))
         yield
 
 
 @contextmanager
-def cluster_site(real: Real, folder: Path) -> Iterator[int]:
-    """Create a site, run its newt, and yield its id. The site is deleted afterwards."""
+def site(real: Real, name: str, names: Mapping[str, str], folder: Path) -> Iterator[int]:
+    """Create a site, run a newt that resolves only some names, and yield the site's id.
+
+    The site is deleted afterwards.
+    """
     program, endpoint = variable("NEWT"), variable("DASHBOARD")
-    hosts, healthy = folder / "hosts", folder / "healthy"
-    hosts.write_text("".join(f"{ADDRESSES[it]} {' '.join(names_of(it))}\n" for it in ADDRESSES))
+    dashboard, healthy = str(urlsplit(endpoint).hostname), folder / "healthy"
+    known = {**names, dashboard: socket.gethostbyname(dashboard)}
+    folder.mkdir()
+    (folder / "hosts").write_text("".join(f"{known[it]} {it}\n" for it in known))
+    # The machine's DNS server may answer for a cluster too.
+    (folder / "nsswitch.conf").write_text("hosts: files\n")
     newt = {"newtId": secrets.token_hex(8), "secret": secrets.token_hex(24)}
     environment = {
         "PATH": os.environ["PATH"],
@@ -48,16 +63,24 @@ def cluster_site(real: Real, folder: Path) -> Iterator[int]:
         "CONFIG_FILE": str(folder / "newt.json"),
         "HEALTH_FILE": str(healthy),
     }
-    with_hosts = ("unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"')
     options = (f"--endpoint={endpoint}", "--dns=127.0.0.1", "--disable-ssh", "--no-cloud")
-    body = {"name": "Cluster", "niceId": "cluster", "type": "newt", **newt}
+    body = {"name": name, "niceId": name.lower(), "type": "newt", **newt}
     with ExitStack() as stack:
-        site = real.ask("PUT", f"/org/{real.org}/site", body)["siteId"]
-        stack.callback(real.ask, "DELETE", f"/site/{site}")
+        number = real.ask("PUT", f"/org/{real.org}/site", body)["siteId"]
+        stack.callback(real.ask, "DELETE", f"/site/{number}")
         log = stack.enter_context((folder / "newt.log").open("w"))
-        command = [*with_hosts, str(hosts), program, *options]
+        command = [
+            "unshare",
+            "--mount",
+            "sh",
+            "-ec",
+            _WITH_OWN_NAMES,
+            str(folder),
+            program,
+            *options,
+        ]
         process = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
         stack.enter_context(process)
         stack.callback(process.terminate)
         until(healthy.exists, "the tunnel works", 60)
-        yield site
+        yield number

@@ -8,120 +8,114 @@ import json
 import os
 import shlex
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack
-from dataclasses import dataclass
-from functools import partial
+from itertools import product
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from dev.controlplane import ControlPlane
-from dev.pangolin_api import Pangolin
-from dev.pangolin_api.real import Real, data_of
+from dev.gateway_api import objects
+from dev.pangolin_api.real import Real
 from dev.workspace import Workspace
-from tests.engine import home_lab, home_lab_traffic
-from tests.engine.home_lab import Dashboard
-from tests.engine.visited_site import variable
-from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED, Proxy
+from pic.model.reasons import Reason
+from tests.engine import home_lab
+from tests.engine.home_lab import ADDRESSES, LOAD_BALANCERS, NODE, Object
+from tests.engine.home_lab_organisation import HEADER, PORTS, fill_organisation
+from tests.engine.home_lab_servers import (
+    DEAD,
+    ECHOES,
+    INTERNAL,
+    PATHS,
+    Answer,
+    Server,
+    Visit,
+    real_server,
+    simulated_server,
+    word,
+)
+from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED
 from tests.support.deployed import write_executable
 from tests.support.facts import mentions
-from tests.support.waiting import until
 
-PATHS = ("/", "/admin/x", "/api/v1", "/apiary", "/share/album", "/hook")
-PORT = "tcp:15432"
-# These have a route in the cluster, and no resource in Pangolin.
-INTERNAL = ("alertmanager", "registry")
 STAYING = {
     "sonarr",  # every visitor skips its login
     "test",  # its Service is gone
     "ci",  # only /hook is exposed, and its Ingress has /
     "blog",  # it reaches Traefik at another port than the others
-    "home",  # at another site
+    "tasks",  # the outside site reaches Traefik at its load balancer
+    "links",  # and at a port of the node
+    "scans",  # with a new address, its health check would lose a long timeout
     "Home network",  # private
     "shell",  # private
 }
-Answers = dict[tuple[str, str], str]
-
-
-@dataclass
-class Server:
-    """A Pangolin, and the answer of its proxy to an anonymous visitor of a host and a path."""
-
-    url: str
-    key: str
-    dashboard: Dashboard
-    visit: Callable[[str, str], str]
-
-    def answers(self) -> Answers:
-        """Return what visitors get, once the proxy knows every write so far."""
-        self._catch_up()
-        hosts = [*self.dashboard.hosts, *(f"{it}.{self.dashboard.domain}" for it in INTERNAL)]
-        found = {(word(host), path): self.visit(host, path) for host in hosts for path in PATHS}
-        return {**found, (PORT, "/"): self.visit(PORT, "/")}
-
-    def _catch_up(self) -> None:
-        """Wait for a new host and for a change of its access, as `visited_site.catch_up` does."""
-        made = self.dashboard
-        path = made.host(f"witness-{os.urandom(4).hex()}", home_lab.GATEWAY, sso=True)
-        visit = partial(self.visit, made.hosts.pop(), "/")
-        until(lambda: visit() == LOGIN, "the proxy has a new host", 60, longest_pause=1)
-        made.ask("POST", path, {"sso": False})
-        until(lambda: "envoy" in visit(), "the proxy knows a change", 60, longest_pause=1)
-        made.ask("DELETE", path)
-
-    def ids(self) -> dict[str, int]:
-        rows = self.dashboard.rows("resources")
-        return {word(it["fullDomain"] or PORT): it["resourceId"] for it in rows}
-
-
-def word(host: str) -> str:
-    return host.partition(".")[0]
-
-
-def real_server(real: Real, stack: ExitStack, folder: Path) -> Server:
-    for name in ("PROXY", "NEWT", "DASHBOARD", "PORTS"):
-        variable(name)
-    real.claim()
-    proxy, other_site = Proxy.of(), real.rows("sites")[0]["siteId"]
-    stack.enter_context(home_lab_traffic.backends(folder))
-    site = stack.enter_context(home_lab_traffic.cluster_site(real, folder))
-    stack.callback(real.clear)
-
-    def visit(host: str, path: str) -> str:
-        if host == PORT:
-            return f"echoes: {proxy.echoes(host)}"
-        answer = proxy.visit(host, path)
-        # Traefik answers either way if the tunnel closes a connection to a Service that is gone.
-        return "502" if answer == "500" else answer
-
-    return Server(real.url, real.key, Dashboard(real.ask, real.org, site, other_site), visit)
-
-
-def simulated_server(stack: ExitStack) -> Server:
-    # No newt runs, so each health check passes at once.
-    pangolin = stack.enter_context(Pangolin(watch=lambda _: pangolin.report_health("healthy")))
-    for role in ("Devs", "Ops"):
-        pangolin.store.role("home", role)
-    pangolin.store.user("home", "member@example.org")
-    backends = {address: name for name, address in home_lab.ADDRESSES.items()}
-    backends |= {it: name for name in home_lab.ADDRESSES for it in home_lab.names_of(name)}
-
-    def ask(method: str, path: str, body: object = None) -> Any:
-        answer = pangolin.ask(method, path, body)
-        pangolin.report_health("healthy")
-        return data_of(answer)
-
-    def visit(host: str, path: str) -> str:
-        if (reach := pangolin.reach(host, path)) != "open":
-            return {"login": LOGIN, "nothing": NO_ROUTE}.get(reach, REFUSED)
-        [url] = next(it for it in pangolin.routes if it.serves(host, path)).backends
-        address, _, port = url.partition("://")[2].partition(":")
-        return f"{backends.get(address)}:{port} {path}"
-
-    site = pangolin.store.site("home", "Cluster")
-    return Server(pangolin.url, pangolin.key, Dashboard(ask, "home", site, pangolin.site_id), visit)
+# Each host that moves with differences, and facts that the list must name.
+DIFFERING = {
+    "old": ("401",),
+    "shop": ("/api",),
+    "paperless": ("health check",),
+    "jellyfin": ("health check", "192.168.1.20:8096"),
+    "desktop": ("X-Forwarded-Prefix", "/guacamole/"),
+    "pdf": ("X-Forwarded-Prefix", "/app"),
+    "tools": ("/app",),
+}
+# What those differences mean for visitors.
+NOTICED = {
+    **{Visit("old", path): REFUSED for path in PATHS},
+    Visit("shop", "/apiary"): "shop/web:80 /apiary",
+    Visit("desktop"): "dev/guacamole:8080 /guacamole/",
+    Visit("pdf", "/apple"): NO_ROUTE,
+    Visit("tools", "/apple"): NO_ROUTE,
+}
+# The only addresses that change: they mean a Service, at the site that resolves its name.
+RENAMED = {
+    "books": ("traefik.kube-system", "traefik.kube-system"),
+    "recipes": (ADDRESSES["kube-system/traefik"], "traefik.kube-system"),
+    "wiki": ("traefik.kube-system.svc", "traefik.kube-system"),
+    "shop": ("api.shop", "api.shop"),
+    "paperless": ("paperless.docs.svc", "paperless.docs"),
+    "jellyfin": ("jellyfin.media", "jellyfin.media"),
+    "vault": (ADDRESSES["default/vault"], "vault.default"),
+    "audio": (LOAD_BALANCERS["media/audiobooks"], "audiobooks.media"),
+}
+EXTERNAL = "pic-external"
+ALLOWED = {
+    "media": {f"{ADDRESSES['nas.lan']}:5000"},
+    EXTERNAL: {
+        *("nas.lan:5000", "octopi.lan:80", "camera.lan:80"),
+        *(f"{ADDRESSES['proxmox.lan']}:443", f"{ADDRESSES['assistant.lan']}:8123"),
+        *(f"{NODE}:30878", f"{NODE}:31132", f"{LOAD_BALANCERS['media/overseerr']}:5055"),
+        *("notes:80", "prometheus:9090", "alertmanager.monitoring:9093"),
+    },
+}
+# Some answers before the move. Without them, a lab in which nothing works would pass.
+AT_FIRST = {
+    **{Visit(it): NO_ROUTE for it in INTERNAL},
+    **{Visit(it): ECHOES for it in PORTS},
+    **{Visit(it): DEAD for it in ("metrics", "alerts", "test")},
+    Visit("shop", "/api/v1"): "shop/api:8080 /api/v1",
+    Visit("photos", "/share/album"): "kube-system/traefik:443 /share/album",
+    Visit("radarr"): "media/radarr:30878 /",
+    Visit("pve"): "proxmox.lan:443 /",
+    Visit("print"): "octopi.lan:80 /",
+    Visit("home"): "assistant.lan:8123 /",
+    Visit("camera"): "camera.lan:80 /",
+    Visit("requests"): "media/overseerr:5055 /",
+    Visit("audio"): "media/audiobooks:13378 /",
+    Visit("tasks"): "kube-system/traefik:443 /",
+    Visit("notes", "/share/album"): "docs/notes:80 /share/album",
+    Visit("files"): "docs/nextcloud:80 /",
+    Visit("music"): "media/navidrome:4533 /",
+    Visit("music", "/share/album"): "nas.lan:5000 /share/album",
+    Visit("chat", "/login"): LOGIN,
+    Visit("chat", "/login", has_password=True): "chat/mas:8080 /login",
+    Visit("chat", "/x/login", has_password=True): "chat/element:80 /x/login",
+    Visit("matrix", "/x/_matrix/client"): "chat/synapse:8008 /x/_matrix/client",
+    Visit("pdf", "/app/x"): "docs/pdf:8080 /x",
+    Visit("desktop"): "dev/guacamole:8080 /guacamole",
+    Visit("tools", "/app/x"): "dev/tools:80 /app/x",
+}
 
 
 @pytest.fixture
@@ -129,7 +123,7 @@ def server(tmp_path) -> Iterator[Server]:
     real = Real.of(os.environ)
     with ExitStack() as stack:
         server = real_server(real, stack, tmp_path) if real else simulated_server(stack)
-        home_lab.fill_organisation(server.dashboard)
+        fill_organisation(server.dashboard)
         yield server
 
 
@@ -192,41 +186,143 @@ def last_applied(cluster: ControlPlane) -> str:
     return "".join(filter(None, found))
 
 
-def by_host(printed: str) -> dict[str, Any]:
-    return {word(it["host"]) or it["name"]: it for it in json.loads(printed)["resources"]}
+def by_host(found: Object) -> dict[str, Object]:
+    return {word(it["host"]) or it["name"]: it for it in found["resources"]}
+
+
+def only_reading(cluster: ControlPlane) -> Path:
+    """Return a kubeconfig that may get and list, and nothing else."""
+    cluster.kubectl("create", "clusterrole", "reader", "--verb=get,list", "--resource=*.*")
+    binding = ("--clusterrole=reader", "--serviceaccount=default:reader")
+    cluster.kubectl("create", "clusterrolebinding", "reader", *binding)
+    return cluster.kubeconfig_for("system:serviceaccount:default:reader")
 
 
 def test_the_printed_commands_move_the_hosts_and_visitors_notice_only_what_was_named(
     server, cluster, shell
 ):
-    command = f"pic import --pangolin-url {server.url} --pangolin-org {server.dashboard.org}"
-    ids, answers, objects = server.ids(), server.answers(), fields(cluster)
+    place = f"--pangolin-url {server.url} --pangolin-org {server.dashboard.org}"
+    command = f"KUBECONFIG={only_reading(cluster)} pic import {place}"
+    ids, stored, answers, given = server.ids(), server.stored(), server.answers(), fields(cluster)
+    assert {it: answers[it].outcome for it in AT_FIRST} == AT_FIRST
 
     report, _, commands = shell(command).partition("To move them, run:\n")
-    first = by_host(shell(f"{command} --quiet --output json"))
+    found = json.loads(shell(f"{command} --quiet --output json"))
+    first = by_host(found)
+    check_list(first)
+    allowed = json.loads(found["settings"]["addressPolicy"])
+    assert {namespace: set(it) for namespace, it in allowed.items()} == ALLOWED
+    assert "allowExternalName" not in found["settings"]
+
     earlier = last_applied(cluster)
     shell(commands)
     # Whoever applies the old manifests again must not take the annotations away.
     cluster.kubectl("apply", "--filename=-", input=earlier)
-    second = by_host(shell("pic import --quiet --output json"))
+    second = by_host(json.loads(shell("pic import --quiet --output json")))
 
-    assert {host for host, it in first.items() if it["outcome"] == "stays"} == STAYING
     assert {host for host, it in second.items() if it["outcome"] != "managed"} == STAYING
-    assert (len(first), len(first.keys() - STAYING)) == (25, 18)
     assert not any(it["annotations"] for it in second.values())
-    assert [it.partition(".")[0] for it in report.split("\n\n")[1:3]] == ["sonarr", "test"]
-    assert (first["sonarr"]["flaws"], first["test"]["flaws"]) == (["open"], ["forgotten"])
-    assert home_lab.HEADER not in report + shell("cat import.yaml")
-
+    assert HEADER not in report + shell("cat import.yaml")
     assert json.loads(shell("pic diff --quiet --expect-no-changes --output json"))["held"] == []
     assert server.ids() == ids
-    assert objects <= fields(cluster)
-    assert answers["shop", "/api/v1"] == "shop/api:8080 /api/v1"
-    assert answers["photos", "/share/album"] == "kube-system/traefik:443 /share/album"
-    assert {answers[it, "/"] for it in INTERNAL} == {NO_ROUTE}
-    named = {("old", path): REFUSED for path in PATHS} | {
-        ("shop", "/apiary"): "shop/web:80 /apiary"
+    assert given <= fields(cluster)
+    check_stored(first, stored, server.stored())
+    check_visits(first, answers, server.answers())
+    check_only_the_moved_addresses_are_allowed(shell, server.dashboard.domain)
+
+
+def check_list(listed: Mapping[str, Object]) -> None:
+    def having(outcome: str) -> set[str]:
+        return {host for host, it in listed.items() if it["outcome"] == outcome}
+
+    assert {host: listed[host]["reason"] for host in having("stays") ^ STAYING} == {}
+    assert {host: listed[host]["differences"] for host in having("differs") ^ set(DIFFERING)} == {}
+    assert (len(listed), len(having("equal"))) == (45, 29)
+    for host, facts in DIFFERING.items():
+        assert mentions(" ".join(listed[host]["differences"]), *facts)
+    assert list(listed)[:2] == ["sonarr", "test"]
+    assert (listed["sonarr"]["flaws"], listed["test"]["flaws"]) == (["open"], ["forgotten"])
+    assert [host for host, it in listed.items() if "forgotten" in it["flaws"]] == ["test"]
+    # At no site does a node's port become a Service, so that flag would not help the host links.
+    assert {host for host in STAYING if "--site" in listed[host]["reason"]} == {"tasks"}
+    assert all(mentions(listed[it]["reason"], "kube-system/traefik") for it in ("tasks", "links"))
+
+
+def check_stored(
+    listed: Mapping[str, Object], before: Mapping[str, Object], after: Mapping[str, Object]
+) -> None:
+    """Compare what Pangolin stores, which also has the routes that a login hides from visitors."""
+    for host, old in before.items():
+        new, entry = after[host], listed[host]
+        named = " ".join([*entry["changes"], *entry["differences"]])
+        expected = old["targets"]
+        if host in RENAMED:
+            address, service = RENAMED[host]
+            assert mentions(named, address, service), host
+            renamed = {address: f"{service}.svc.cluster.local"}
+            expected = [it | {"ip": renamed.get(it["ip"], it["ip"])} for it in expected]
+        keys = ["siteId", "ip", "port", "method"]
+        if host not in DIFFERING:
+            keys += ["path", "pathMatchType", "rewritePath", "rewritePathType"]
+        if host == "files":
+            # No annotation can say a check of another machine, so pic must leave it alone.
+            keys += ["hcEnabled", "hcHostname", "hcPort", "hcPath"]
+        assert values(new["targets"], keys) == values(expected, keys), host
+        assert new["ssl"] == old["ssl"], host
+        for key, title in (("setHostHeader", "Host header"), ("tlsServerName", "TLS server name")):
+            if new[key] != old[key]:
+                assert mentions(named, title), host
+
+
+def values(rows: list[Object], keys: list[str]) -> set[tuple[object, ...]]:
+    return {tuple(row[key] for key in keys) for row in rows}
+
+
+def check_visits(
+    listed: Mapping[str, Object], before: Mapping[Visit, Answer], after: Mapping[Visit, Answer]
+) -> None:
+    changed = {it: after[it].outcome for it in before if after[it].outcome != before[it].outcome}
+    assert changed == NOTICED
+    for visit in before.keys() - NOTICED.keys():
+        for header, _ in before[visit].headers.items() ^ after[visit].headers.items():
+            assert mentions(" ".join(listed[visit.word]["differences"]), header), visit
+
+
+def check_only_the_moved_addresses_are_allowed(shell: Callable[[str], str], domain: str) -> None:
+    """Plan further hosts with ExternalName Services, under the settings of the move."""
+    granted = {(namespace, it) for namespace, entries in ALLOWED.items() for it in entries}
+    addresses = {it for _, it in granted}
+    addresses |= {"nas.lan:22", f"{ADDRESSES['nas.lan']}:22", f"{NODE}:443"}
+    addresses |= {"proxmox.lan:443", f"{ADDRESSES['octopi.lan']}:80"}
+    namespaces = [*ALLOWED, "shop"]
+    tried = {
+        f"try-{number}.{domain}": it
+        for number, it in enumerate(product(namespaces, sorted(addresses)))
     }
-    assert server.answers() == answers | named
-    assert mentions(" ".join(first["old"]["differences"]), "401")
-    assert mentions(" ".join(first["shop"]["differences"]), "/api")
+    items = [item for host, it in tried.items() for item in external_host(host, *it)]
+    manifests = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
+    # Otherwise the names of these hosts would be refused, whatever their addresses are.
+    policy = json.dumps({it: [f"*.{domain}"] for it in namespaces})
+    command = f"pic plan --quiet --output json --manifests - --config 'hostPolicy={policy}'"
+
+    plan = json.loads(shell(f"{command} <<'END'\n{manifests}\nEND"))
+
+    assert {tried[it["host"]] for it in plan["resources"] if it["host"] in tried} == granted
+    refusals = [it for it in plan["notices"] if it["reason"] == Reason.EXTERNAL_NAME_REFUSED]
+    assert {tried[it["host"]] for it in refusals} == set(tried.values()) - granted
+
+
+def external_host(host: str, namespace: str, address: str) -> list[Object]:
+    """Return a Service for an address with its port, and an Ingress that exposes it."""
+    name, (external, _, port) = word(host), address.partition(":")
+    backend = {"service": {"name": name, "port": {"number": int(port)}}}
+    rule = {
+        "host": host,
+        "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]},
+    }
+    key = f"{namespace}/{name}"
+    ingress = objects.named("Ingress", key, {"ingressClassName": "pangolin", "rules": [rule]})
+    return [
+        objects.named("Service", key, {"type": "ExternalName", "externalName": external}),
+        {**ingress, "apiVersion": "networking.k8s.io/v1"},
+    ]

@@ -23,6 +23,8 @@ from pic.core.http import Pool, pool
 PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
 LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
 FREE_PORT = ("127.0.0.1", 0)
+# In this header of its answer, a backend returns those of the request, as JSON.
+RECEIVED = "X-Received"
 _BROWSER = {"User-Agent": "Mozilla/5.0", "Accept": "text/html"}
 
 
@@ -39,6 +41,7 @@ class _Echo(BaseHTTPRequestHandler):
         # A Gateway has routes for names, and none for its own address.
         is_lost = seen[0] == "gateway" and self.headers["Host"].startswith(("localhost", "127."))
         self.send_response(404 if is_lost else 200)
+        self.send_header(RECEIVED, json.dumps(self.headers.items()))
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
@@ -142,13 +145,7 @@ class Proxy:
 
     def visit(self, host: str, path: str = "/", cookie: str = "", basic: str = "") -> str:
         """Return what the backend has answered, or what stopped the visitor."""
-        response, body = self.get(host, path, cookie, basic)
-        if "/auth/resource/" in (response.getheader("Location") or ""):
-            return LOGIN
-        stopped = {401: REFUSED, 404: NO_ROUTE}
-        return (
-            body if response.status == 200 else stopped.get(response.status, f"{response.status}")
-        )
+        return outcome(*self.get(host, path, cookie, basic))
 
     def session(self, host: str, token: str) -> str:
         """Return the cookie that a browser gets for the token of a login."""
@@ -250,6 +247,14 @@ class Member:
             finally:
                 it.terminate()
                 _ask(self.dashboard, f"{devices}/{device['olmId']}/archive", {}, session)
+
+
+def outcome(response: http.client.HTTPResponse, body: str) -> str:
+    """Return the body of a backend's answer, or what stopped the visitor."""
+    if "/auth/resource/" in (response.getheader("Location") or ""):
+        return LOGIN
+    stopped = {401: REFUSED, 404: NO_ROUTE}
+    return body if response.status == 200 else stopped.get(response.status, f"{response.status}")
 
 
 def unlocked(dashboard: str, resource: int, lock: str, value: str) -> str:
