@@ -43,13 +43,15 @@ jobs:
         id: names
         env:
           IMAGE: ${{ inputs.image }}
-          GH_TOKEN: ${{ github.token }}
         run: |
           charts=${IMAGE%/*}/charts
           if [ -z "$IMAGE" ]; then
-            # GitHub lists the domains of its packages. Only that of its container registry ends with .io.
-            registry=$(gh api meta | jq --raw-output '[.domains.packages[] | ltrimstr("*.") | select(endswith(".io"))] | unique[]')
-            IMAGE=$registry/${GITHUB_REPOSITORY,,}
+            # The login would send the token of another server to GitHub.
+            if [ "$GITHUB_SERVER_URL" != https://github.com ]; then
+              echo "This server is not github.com. Start the workflow by hand, and name an image." >&2
+              exit 1
+            fi
+            IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}
             charts=$IMAGE/charts
           fi
           printf 'image=%s\ncharts=%s\n' "$IMAGE" "$charts" >> "$GITHUB_OUTPUT"

@@ -137,7 +137,7 @@ def test_only_builtins_of_the_shell_get_a_secret_as_an_argument() -> None:
     assert {command.split()[0] for command in commands} == {"[", "export", "printf"}
 
 
-def test_only_locked_packages_are_installed_and_no_registry_is_named() -> None:
+def test_only_locked_packages_are_installed_and_only_the_release_names_a_registry() -> None:
     texts = "".join(path.read_text() for path in FILES)
 
     # Both come from the project's own file. It may name a commit, which has no hash.
@@ -146,7 +146,8 @@ def test_only_locked_packages_are_installed_and_no_registry_is_named() -> None:
     )
     assert pin.endswith('--only-binary :all: --no-cache-dir "$pin"')
     assert unlocked.endswith("--no-cache-dir --requirement requirements.txt)")
-    assert re.findall(r"pypi|\w+\.io\b|registry\.|--index-url", texts) == []
+    assert re.findall(r"pypi|\w+\.io\b|registry\.|--index-url", texts) == ["ghcr.io"]
+    assert "ghcr.io" in RELEASE.read_text()
 
 
 def test_no_job_with_secrets_unpacks_a_cache() -> None:

@@ -12,7 +12,6 @@ import yaml
 
 from dev import programs, release
 from dev.workspace import ROOT
-from tests.support.deployed import write_executable
 from tests.support.helm import pod_of, render, try_install
 from tests.support.installed import required
 
@@ -84,25 +83,24 @@ def test_the_tag_names_the_version_without_a_commit(root: Path) -> None:
     assert 'RELEASE = "2.0.0-rc.1"' in (root / VERSION).read_text()
 
 
-@pytest.mark.skipif(not shutil.which("jq"), reason="needs jq")
 @pytest.mark.parametrize(
-    ("given", "image", "charts"),
+    ("server", "given", "names"),
     [
-        ("", "example.io/acme/my-pic", "example.io/acme/my-pic/charts"),
-        ("images.example/a/pic", "images.example/a/pic", "images.example/a/charts"),
+        ("github.com", "", "image=ghcr.io/acme/my-pic charts=ghcr.io/acme/my-pic/charts"),
+        ("git.example", "i.example/a/pic", "image=i.example/a/pic charts=i.example/a/charts"),
+        ("git.example", "", ""),
     ],
-    ids=["a pushed tag", "a manual start"],
+    ids=["a pushed tag", "a manual start", "a tag on another server"],
 )
-def test_the_names_come_from_the_input_or_the_repository(tmp_path, given, image, charts):
+def test_the_names_come_from_the_input_or_the_repository(tmp_path, server, given, names):
     (script,) = (it["run"] for it in JOBS["build"]["steps"] if it.get("id") == "names")
-    meta = {"domains": {"packages": ["npm.example.com", "*.example.io", "example.io"]}}
-    write_executable(tmp_path / "gh", f"#!/bin/sh\necho '{json.dumps(meta)}'")
-    environment = {"PATH": f"{tmp_path}{os.pathsep}{os.environ['PATH']}", "IMAGE": given}
-    environment |= {"GITHUB_REPOSITORY": "Acme/My-Pic", "GITHUB_OUTPUT": str(tmp_path / "out")}
+    (out := tmp_path / "out").touch()
+    environment = {"PATH": os.environ["PATH"], "IMAGE": given, "GITHUB_OUTPUT": str(out)}
+    environment |= {"GITHUB_REPOSITORY": "Acme/My-Pic", "GITHUB_SERVER_URL": f"https://{server}"}
 
-    subprocess.run(["bash", "-ec", script], env=environment, check=True, timeout=60)
+    code = subprocess.call(["bash", "-ec", script], env=environment, timeout=60)
 
-    assert (tmp_path / "out").read_text().split() == [f"image={image}", f"charts={charts}"]
+    assert (code == 0, out.read_text().split()) == (bool(names), names.split())
 
 
 def test_the_image_is_the_only_value_of_the_chart_that_changes(root: Path) -> None:
