@@ -16,7 +16,7 @@ from pic.backend import location, stores
 from pic.cli import common, main, renderers
 from pic.cluster import listing
 from pic.cluster.stored_state import StoredState
-from pic.core import wording
+from pic.core import private_folder, wording
 from pic.core.errors import PicError, SettingsError
 from pic.run import stack_config
 from pic.settings.stack_file import PROJECT, short_name
@@ -24,6 +24,7 @@ from pic.settings.stack_file import PROJECT, short_name
 # On GitHub, a secret is a text and never a file.
 KUBECONFIG = "KUBECONFIG_WRITE"
 BACKEND = "PULUMI_BACKEND_URL"
+RUNNER_TEMP = "RUNNER_TEMP"
 
 
 def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
@@ -35,6 +36,7 @@ def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
     environment[renderers.SCHEDULE_VARIABLE] = "true"
     try:
         with ExitStack() as held:
+            held.enter_context(_in_runner_temp(environment))
             folder = Path(held.enter_context(tempfile.TemporaryDirectory(prefix="pic-")))
             _write_kubeconfig(folder, environment)
             _check_backend(options.state_namespace, environment)
@@ -45,6 +47,29 @@ def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
     except PicError as error:
         print(f"pic: {error}", file=sys.stderr)
         return error.exit_code
+
+
+@contextmanager
+def _in_runner_temp(environment: MutableMapping[str, str]) -> Iterator[None]:
+    """Put all temporary files into the folder that the runner empties, also after a killed job.
+
+    The job's kubeconfig is not the only one: the engine gets a copy of it.
+    """
+    folder = environment.get(RUNNER_TEMP)
+    if not folder:
+        yield
+        return
+    if not Path(folder).is_dir():
+        problem = f"{RUNNER_TEMP} names {folder}, which is not a folder"
+        raise SettingsError([f"{problem}. Create it, or unset the variable"])
+    # The next job needs the record of a killed run, to remove its lock.
+    environment[private_folder.VARIABLE] = str(private_folder.shared(environment))
+    environment["TMPDIR"] = folder
+    before, tempfile.tempdir = tempfile.tempdir, folder
+    try:
+        yield
+    finally:
+        tempfile.tempdir = before
 
 
 def _write_kubeconfig(folder: Path, environment: MutableMapping[str, str]) -> None:

@@ -10,6 +10,8 @@ import pytest
 from pic.cli import schedule
 from pic.cli.deploy import job_summary
 from pic.cluster.stored_state import LARGEST
+from pic.core import private_folder
+from pic.engine.drive import private_kubeconfig
 from tests.support.api import Answer, fill_cluster, ingress, kubeconfig, live_object
 from tests.support.fakes import ENVIRONMENT, FakeEngine
 from tests.support.wording import says
@@ -27,6 +29,8 @@ class Job:
         self.kubeconfig = Path(environment["KUBECONFIG"])
         assert self.kubeconfig.stat().st_mode & 0o077 == 0
         assert "KUBECONFIG_WRITE" not in environment
+        with private_kubeconfig.written("") as self.copy:
+            self.records = private_folder.shared(environment)
         file = Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://"), CHECKPOINT)
         self.found.append(file.read_bytes() if file.exists() else None)
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -65,6 +69,21 @@ def test_the_next_run_gets_the_state_however_this_one_ends(job, code):
     assert [job.run(), job.run()] == [code, code]
     assert (job.found, len(job.writes())) == ([None, b"state"], 1)
     assert not job.kubeconfig.exists()
+
+
+def test_each_kubeconfig_is_where_the_runner_removes_it_but_the_records_are_not(job, tmp_path):
+    (temp := tmp_path / "runner").mkdir()
+    system = private_folder.shared({})
+
+    assert job.run(RUNNER_TEMP=str(temp)) == 0
+
+    assert [it.is_relative_to(temp) for it in (job.kubeconfig, job.copy)] == [True, True]
+    assert (job.records, private_folder.shared({}), list(temp.iterdir())) == (system, system, [])
+
+
+def test_a_missing_folder_of_the_runner_is_named(job, capsys):
+    assert (job.run(RUNNER_TEMP="/no/such/folder"), job.found) == (2, [])
+    assert says(capsys.readouterr().err, "RUNNER_TEMP", "/no/such/folder")
 
 
 def test_only_the_first_run_starts_from_the_committed_state(job):
