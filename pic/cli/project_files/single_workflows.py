@@ -30,6 +30,8 @@ _CREDENTIALS = {
 # What needs no escaping, in YAML and between the double quotes of a shell.
 _PLAIN_REQUIREMENT = re.compile(r"[\w-]+ @ [\w+:/@.%~#=\[\]-]+")
 
+_STATE_NAMESPACE = re.compile(r"""^[^#\n]*--state-namespace[= ]["']?([a-z0-9-]+)""", re.MULTILINE)
+
 
 def review(root: Path, stack: str, forge: str) -> Iterator[str]:
     """Write the review; yield a line for each file, then what is left to do.
@@ -127,6 +129,23 @@ def schedule(
         " kubectl"
     )
     yield f"{todo}. See {wording.command('help')} run-on-a-schedule"
+
+
+def state_namespace(root: Path, stack: str, forge: str) -> str:
+    """Return where the written schedule keeps its state; empty if it uses a shared backend."""
+    file = root / pipeline_files.single_path(forge, SCHEDULE, short_name(stack), root)
+    with pipeline_files.explained_errors():
+        found = _STATE_NAMESPACE.search(file.read_text(encoding="utf-8", errors="replace"))
+    return found[1] if found else ""
+
+
+def kubeconfig_secret(root: Path, stack: str, forge: str) -> str:
+    """Say under which name the written schedule expects its kubeconfig."""
+    name = short_name(stack)
+    if forge == forges.GITLAB:
+        return "the variable KUBECONFIG"
+    ending = pipeline_files.ending(name) if _is_second(root, name, forge) else ""
+    return f"the secret KUBECONFIG_WRITE{ending}"
 
 
 def _shared_backend(root: Path, environment: Mapping[str, str]) -> str:

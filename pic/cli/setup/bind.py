@@ -48,7 +48,7 @@ class BindResult:
     warning: Sequence[str] = ()
 
 
-def bind_stack(  # noqa: PLR0913 - the last four are optional
+def bind_stack(  # noqa: PLR0913 - the last five are optional
     root: Path,
     stack: str,
     overrides: Mapping[str, object],
@@ -58,6 +58,7 @@ def bind_stack(  # noqa: PLR0913 - the last four are optional
     is_asked: bool = False,
     asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
+    has_job: bool = False,
 ) -> BindResult:
     """Write the stack file of a stack, and check its cluster.
 
@@ -70,6 +71,7 @@ def bind_stack(  # noqa: PLR0913 - the last four are optional
         is_asked: A user answers the questions. Then no new stack is written that exposes nothing.
         asked: The questions so far, to which `ask` adds. Flags may have left none to ask.
         next_verbs: What to suggest if the stack is ready.
+        has_job: The account of a job is set up next, and with it the namespace of the register.
 
     Raises:
         SettingsError: The settings are invalid, or the stack belongs to another cluster.
@@ -110,6 +112,7 @@ def bind_stack(  # noqa: PLR0913 - the last four are optional
         is_asked=is_asked,
         asked=asked,
         next_verbs=next_verbs,
+        has_job=has_job,
     )
     advice = [
         *target.advice(settings),
@@ -173,7 +176,7 @@ def _target(
     return target.offer(given, settings, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last five are optional
+def write_stack_file(  # noqa: PLR0913 - the last six are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -184,6 +187,7 @@ def write_stack_file(  # noqa: PLR0913 - the last five are optional
     is_asked: bool = False,
     asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
+    has_job: bool = False,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
 
@@ -210,7 +214,7 @@ def write_stack_file(  # noqa: PLR0913 - the last five are optional
         of_target = review.problems or review.unchecked
         why = _no_target() if crds else needed or of_target
         return _unwritten({**overrides, **chosen}, why)
-    chosen.update(_register(transport, with_tunnels, ask, is_asked=is_asked))
+    chosen.update(_register(transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
@@ -219,12 +223,11 @@ def write_stack_file(  # noqa: PLR0913 - the last five are optional
             values.setdefault("foreignProtection", "hold")
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
-    if crds:
-        crds += _other_target()
     missing = [
         *crds,
+        *(_other_target() if crds else ()),
         *_missing_permissions(transport, settings),
-        *_missing_register(transport, settings),
+        *_missing_register(transport, settings, has_job=has_job),
     ]
     # Last, so that an error of the cluster leaves no file behind.
     file.merge(values)
@@ -232,8 +235,9 @@ def write_stack_file(  # noqa: PLR0913 - the last five are optional
         f"wrote {file.display_path}",
         *(f"  {wording.setting(key)}: {it}" for key, it in values.items()),
     ]
-    # The question has said that already.
-    lines += () if is_asked else register.advice(chosen.get("registerNamespace", ""))
+    # The question has said that already, and the role of a job reaches any namespace.
+    if not (is_asked or has_job):
+        lines += register.advice(chosen.get("registerNamespace", ""))
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target()]
@@ -249,12 +253,13 @@ def _other_target() -> Sequence[str]:
 
 
 def _register(
-    transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool
+    transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool, has_job: bool
 ) -> Mapping[str, str]:
     """Return the setting for the register, unless the stack has it or it stays open."""
     if settings.register_namespace:
         return {}
-    namespace = register.choose(transport, settings, ask, is_asked=is_asked)
+    choose = register.choose_for_job if has_job else register.choose
+    namespace = choose(transport, settings, ask, is_asked=is_asked)
     return {"registerNamespace": namespace} if namespace else {}
 
 
@@ -309,13 +314,15 @@ def _missing_permissions(transport: Transport, settings: Settings) -> Iterator[s
         )
 
 
-def _missing_register(transport: Transport, settings: Settings) -> Iterator[str]:
+def _missing_register(transport: Transport, settings: Settings, *, has_job: bool) -> Iterator[str]:
     if not (namespace := register_namespace(settings)):
         yield (
             "a namespace for the register, which records who owns which host. Choose one in"
             f" which only the platform team can write: {wording.for_stack('init')}"
             f" --register-namespace {register.DEFAULT}"
         )
+    elif has_job and register.is_absent(transport, namespace):
+        return
     elif (finding := register.examine(transport, namespace)).is_failure:
         yield f"{finding.message}: {finding.remedy}"
 

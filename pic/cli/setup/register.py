@@ -1,18 +1,20 @@
 """Chooses the namespace of the register, and checks that the cluster has it."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.cli.setup import job_objects
 from pic.cluster.listing import CORE, StatusError, Transport, read_register
 from pic.cluster.review_access import is_allowed
 from pic.core import wording
-from pic.core.errors import ClusterError
-from pic.core.json_values import mapping, maps, sequence
+from pic.core.errors import ClusterError, SettingsError
+from pic.core.json_values import mapping, sequence
 from pic.core.pod_wording import USUAL_NAMESPACE
 from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
 from pic.settings.permissions import Permission
+from pic.snapshot.loose import maps_at
 from pic.targets.base.setup import Ask, setting
 
 NAME = "register"
@@ -40,6 +42,26 @@ def choose(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool
     return setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
 
 
+def choose_for_job(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool) -> str:
+    """Return the namespace for a stack whose job gets its account there. It need not exist yet.
+
+    Raises:
+        SettingsError: Nobody has said that the usual namespace is safe for the job's token.
+    """
+    if _is_beside_tunnels(settings) or _has_registers(transport, settings):
+        return choose(transport, settings, ask, is_asked=is_asked)
+    if answer := setting(ask, f"{QUESTION}[{USUAL_NAMESPACE}] ", "registerNamespace"):
+        return answer
+    if not (is_asked or is_absent(transport, USUAL_NAMESPACE) or _has_accounts(transport)):
+        problem = (
+            f"namespace {USUAL_NAMESPACE} exists, and whoever can read its Secrets would get the"
+            " job's token"
+        )
+        remedy = f"If only the platform team can, add --register-namespace {USUAL_NAMESPACE}"
+        raise SettingsError([f"{problem}. {remedy}. Otherwise name another namespace there"])
+    return USUAL_NAMESPACE
+
+
 def advice(namespace: str) -> Sequence[str]:
     """Return how to move a register that pic's roles do not reach."""
     if namespace in ("", USUAL_NAMESPACE):
@@ -56,18 +78,29 @@ def advice(namespace: str) -> Sequence[str]:
 
 def _suits_shipped_roles(transport: Transport, settings: Settings) -> bool:
     """Say whether the register belongs where the roles of deploy/ may write it."""
-    if settings.cluster_id and settings.tunnel_namespace:
-        return False  # The register of this stack is beside its tunnels already.
+    if _is_beside_tunnels(settings):
+        return False
     other = settings.tunnel_namespace or DEFAULT
     if not _may_write(transport, USUAL_NAMESPACE):
         return False
     if not _may_write(transport, other):
         return True
-    if not any(_is_bound(transport, account) for account in _DEPLOYING_ACCOUNTS):
-        return False
-    # Stacks respect each other's hosts only if their registers share a namespace.
+    return _has_accounts(transport) and not _has_registers(transport, settings)
+
+
+def _is_beside_tunnels(settings: Settings) -> bool:
+    """Say whether the stack has its register already, in the namespace of its tunnels."""
+    return bool(settings.cluster_id and settings.tunnel_namespace)
+
+
+def _has_registers(transport: Transport, settings: Settings) -> bool:
+    """Say whether other stacks may have their registers where pic puts one without its roles.
+
+    Stacks respect each other's hosts only if their registers share a namespace.
+    """
+    other = settings.tunnel_namespace or DEFAULT
     found = read_register(transport, replace(settings, register_namespace=other))
-    return found.get(CONFIG_MAP) == []
+    return found.get(CONFIG_MAP) != []
 
 
 def _may_write(transport: Transport, namespace: str) -> bool:
@@ -75,19 +108,38 @@ def _may_write(transport: Transport, namespace: str) -> bool:
     return is_allowed(transport, permission)
 
 
-def _is_bound(transport: Transport, account: str) -> bool:
-    """Say whether a shipped account is known to have its role for the whole cluster.
+def _has_accounts(transport: Transport) -> bool:
+    """Say whether an account of pic in the usual namespace has a role for the whole cluster.
 
-    A tenant might create a namespace with the usual name, but cannot create this binding.
+    A tenant might create a namespace with the usual name, but cannot create such a binding.
     """
+    subjects = (it for binding in _bindings(transport) for it in maps_at(binding, "subjects"))
+    return any(it.get("namespace") == USUAL_NAMESPACE for it in subjects)
+
+
+def _bindings(transport: Transport) -> Iterator[object]:
+    for account in _DEPLOYING_ACCOUNTS:
+        name = f"{account}-cluster"
+        yield _if_readable(transport, f"{BINDINGS}/{name}", f"ClusterRoleBinding {name}")
+    of_jobs = f"{BINDINGS}?labelSelector={job_objects.LABEL}"
+    yield from maps_at(_if_readable(transport, of_jobs, "the ClusterRoleBindings"), "items")
+
+
+def _if_readable(transport: Transport, path: str, what: str) -> object:
     try:
-        binding = mapping(transport.get(f"{BINDINGS}/{account}-cluster"), "the binding")
+        return transport.get(path)
     except StatusError as error:
         if error.status in (403, 404):
-            return False
-        raise ClusterError(f"cannot read ClusterRoleBinding {account}-cluster: {error}") from error
-    subjects = maps(binding.get("subjects"), "subjects")
-    return any(it.get("namespace") == USUAL_NAMESPACE for it in subjects)
+            return None
+        raise ClusterError(f"cannot read {what}: {error}") from error
+
+
+def is_absent(transport: Transport, namespace: str) -> bool:
+    """Say whether the cluster is known to lack a namespace."""
+    try:
+        return _read(transport, namespace) is None
+    except StatusError:
+        return False
 
 
 def examine(transport: Transport, namespace: str) -> Finding:

@@ -5,15 +5,31 @@ import contextlib
 import shutil
 import sys
 from collections.abc import Iterable, Mapping
+from functools import partial
 from pathlib import Path
 
 from pic.backend import location
 from pic.backend.command import Command
 from pic.cli import common, foreign, naming, screen
 from pic.cli.project_files import forges, pipeline_files, scaffold, single_workflows
-from pic.cli.setup import backend, bind, questions, remedies, tenants, tools
+from pic.cli.setup import (
+    backend,
+    bind,
+    job_account,
+    job_kubeconfig,
+    questions,
+    remedies,
+    tenants,
+    tools,
+)
 from pic.core import logs, wording
-from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
+from pic.core.errors import (
+    ClusterError,
+    EngineError,
+    InterruptedRunError,
+    RefusedError,
+    SettingsError,
+)
 from pic.engine.drive.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
@@ -24,6 +40,10 @@ from pic.targets.base.setup import Ask
 DEFAULT_STACK = "prod"
 NO_CLUSTER = (
     "pic wrote no file, because a stack needs its cluster. Correct that, and repeat this command."
+)
+ACCOUNT_WAITS = (
+    "pic set up no account for the job, because a check has failed. Correct that, and repeat this"
+    " command."
 )
 PLUGINS = ("pangolin", "pihole")
 # The flags that are short for a setting.
@@ -59,11 +79,13 @@ def add(verbs: common.Verbs) -> None:
         "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. If"
         " the stack cannot expose a host yet, pic says that it is not ready, and what to run next."
         " pic exits with code 5 if a check fails. If only the API key or a tunnel is still missing,"
-        " pic exits with code 0. Nothing changes in the cluster or in Pangolin.",
+        " pic exits with code 0. Nothing changes in Pangolin. The cluster changes only with"
+        " --job-kubeconfig.",
         f"  {pic} init          asks for what it cannot find out\n"
         f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home"
         " --install-pulumi\n"
         f"  {pic} init --ci github --only review\n"
+        f"  {pic} init --ci github --only schedule --job-kubeconfig ~/pic.kubeconfig\n"
         f"  {pic} init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
     )
     verb.add_argument(
@@ -122,6 +144,17 @@ def add(verbs: common.Verbs) -> None:
         " for",
     )
     verb.add_argument(
+        job_kubeconfig.FLAG,
+        type=Path,
+        metavar="FILE",
+        help="with --only schedule, also create the job's account in the cluster, with the"
+        " permissions that the stack's settings need, and write its kubeconfig to this file outside"
+        " the repository. pic shows what it will create, and asks first",
+    )
+    verb.add_argument(
+        "--yes", action="store_true", help="with --job-kubeconfig, create it without asking"
+    )
+    verb.add_argument(
         "--plugins",
         action="store_true",
         help="only install pic's two Pulumi providers. On a new machine, pulumi destroy and"
@@ -139,8 +172,7 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the project and the stack file, and print what is still missing."""
-    if options.only and not options.ci:
-        raise SettingsError([f"--only needs --ci, with one of {', '.join(forges.ALL)}"])
+    _check_flags(options)
     if options.plugins:
         return _install_plugins(options, environment)
     if options.from_chart:
@@ -157,7 +189,18 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         _refuse_foreign(file, environment)
         if options.ci:
             pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
+        if options.job_kubeconfig:
+            job_kubeconfig.place(options.job_kubeconfig, root)
         return _set_up(file, options, environment)
+
+
+def _check_flags(options: argparse.Namespace) -> None:
+    if options.only and not options.ci:
+        raise SettingsError([f"--only needs --ci, with one of {', '.join(forges.ALL)}"])
+    if options.job_kubeconfig and options.only != single_workflows.SCHEDULE:
+        raise SettingsError([f"{job_kubeconfig.FLAG} needs --ci and --only schedule"])
+    if options.yes and not options.job_kubeconfig:
+        raise SettingsError([f"--yes only answers the question of {job_kubeconfig.FLAG}"])
 
 
 def _stack(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> str:
@@ -175,12 +218,36 @@ def _write_review(root: Path, options: argparse.Namespace, environment: Mapping[
     return 0
 
 
-def _write_schedule(file: StackFile, forge: str, environment: Mapping[str, str]) -> None:
+def _write_schedule(
+    file: StackFile,
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    result: bind.BindResult,
+) -> None:
     if not file.path.exists():
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
     print()
-    _print(single_workflows.schedule(file.root, file.stack, forge, settings, environment))
+    _print(single_workflows.schedule(file.root, file.stack, options.ci, settings, environment))
+    print()
+    if not options.job_kubeconfig:
+        _print([job_account.offer(file, options.ci, settings)])
+    elif result.exit_code:
+        _print([ACCOUNT_WAITS])
+    else:
+        consent = partial(_ask_for_account, options)
+        _print(job_account.set_up(file, options.ci, options.job_kubeconfig, environment, consent))
+
+
+def _ask_for_account(options: argparse.Namespace) -> None:
+    """Return only if the user agrees to the job's account."""
+    if options.yes:
+        return
+    unchanged = "pic changed nothing in the cluster, and wrote no kubeconfig"
+    if not questions.can_ask(options):
+        raise SettingsError([f"{unchanged}, because it cannot ask. To agree, add --yes"])
+    if not questions.confirm(partial(questions.ask, options), job_account.QUESTION):
+        raise InterruptedRunError(f"{unchanged}. To set up the account, repeat this command")
 
 
 def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
@@ -205,6 +272,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
             is_asked=questions.can_ask(options),
             asked=ask.questions,
             next_verbs=() if is_schedule or is_clone else bind.NEXT_VERBS,
+            has_job=bool(options.job_kubeconfig),
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
@@ -222,7 +290,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     finally:
         _print([result.text])
     if is_schedule:
-        _write_schedule(file, options.ci, environment)
+        _write_schedule(file, options, environment, result)
     if is_clone:
         _print(_clone_advice(stack, deploys_next=result.is_ready and not is_schedule))
     _warn_script(stack, result)

@@ -48,12 +48,13 @@ def test_the_review_is_one_file_whose_token_reaches_only_the_comment(capsys):
     assert (review(), list(files())) == (0, [str(REVIEW)])
 
     workflow = yaml.safe_load(REVIEW.read_text())
-    checkout, install, diff, comment = workflow["jobs"]["review"]["steps"]
+    checkout, install, diff, comment, outdated = workflow["jobs"]["review"]["steps"]
     assert workflow[True] == "pull_request"
     assert checkout["with"] == {"fetch-depth": 0, "persist-credentials": False}
     assert f"git+https://git.example/pic@{COMMIT}" in install["run"]
-    assert re.findall(r"python\S* (\S+)", str([install, diff, comment])) == ["-I"]
-    assert re.findall(r"\$\{\{.*?\}\}", str(workflow)) == [comment["env"]["PIC_COMMENT_TOKEN"]]
+    assert re.findall(r"python\S* (\S+)", str([install, diff, comment, outdated])) == ["-I", "-I"]
+    tokens = [it["env"]["PIC_COMMENT_TOKEN"] for it in (comment, outdated)]
+    assert re.findall(r"\$\{\{.*?\}\}", str(workflow)) == tokens
     assert says(capsys.readouterr().out, str(REVIEW))
 
 
@@ -185,7 +186,7 @@ def test_the_full_pipeline_is_not_added_beside_a_single_job(capsys):
 
 
 @pytest.mark.usefixtures("root")
-def test_init_writes_the_schedule_with_the_namespace_of_the_register(api):
+def test_init_writes_the_schedule_with_the_namespace_of_the_register(api, capsys):
     allowed = Answer({"status": {"allowed": True}})
     api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
 
@@ -193,6 +194,7 @@ def test_init_writes_the_schedule_with_the_namespace_of_the_register(api):
 
     (file,) = Path(".github").rglob("*.yml")
     assert "--stack=prod --state-namespace=pic\n" in file.read_text()
+    assert "--job-kubeconfig" in capsys.readouterr().out
 
 
 @pytest.mark.usefixtures("root")

@@ -7,7 +7,7 @@ from dev.workspace import ROOT
 from pic.cli.setup import register
 from pic.cluster import listing
 from pic.cluster.review_access import REVIEWS_PATH
-from pic.core.errors import ClusterError
+from pic.core.errors import ClusterError, SettingsError
 from pic.settings.parse import Settings
 from tests.support.api import CLUSTER, Answer, config_maps, live_object, serving
 from tests.support.wording import says
@@ -44,8 +44,12 @@ def api():
 
 
 @pytest.fixture
-def choose(api, tmp_path):
-    transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
+def transport(api, tmp_path):
+    return listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
+
+
+@pytest.fixture
+def choose(transport):
     return lambda **given: register.choose(
         transport, Settings(**given), lambda _: "", is_asked=True
     )
@@ -89,6 +93,39 @@ def test_roles_in_another_namespace_do_not_count(api, choose):
     api.set_answers(UP, Answer({"subjects": [{"name": "pic-up", "namespace": "platform"}]}))
 
     assert choose() == "kube-system"
+
+
+def for_job(transport, answer="", *, is_asked=False, **given):
+    return register.choose_for_job(
+        transport, Settings(**given), lambda _: answer, is_asked=is_asked
+    )
+
+
+def test_a_job_gets_the_usual_namespace_unless_registers_are_elsewhere(api, transport):
+    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
+    assert for_job(transport) == for_job(transport, tunnel_namespace="net") == "pic"
+    assert for_job(transport, "platform") == "platform"
+    assert for_job(transport, tunnel_namespace="net", cluster_id=CLUSTER) == "net"
+
+    set_registers(api, "kube-system", *config_maps(live_object("app.example.com")))
+
+    assert for_job(transport, is_asked=True) == "kube-system"
+
+
+def test_the_token_of_a_job_goes_into_no_namespace_that_a_tenant_may_have_made(api, transport):
+    with pytest.raises(SettingsError) as raised:
+        for_job(transport)
+
+    assert says(raised.value, "--register-namespace pic")
+    assert for_job(transport, is_asked=True) == "pic"
+    apply_roles(api)
+    assert for_job(transport) == "pic"
+
+
+def test_a_new_stack_joins_the_register_of_a_job(api, choose):
+    api.set_answers(register.BINDINGS, Answer({"items": [{"subjects": [{"namespace": "pic"}]}]}))
+
+    assert choose() == "pic"
 
 
 def test_a_failed_request_chooses_nothing(api, choose):

@@ -1,0 +1,170 @@
+"""Sets up the account of a schedule's job for `pic init`: shows the steps, asks, and takes them."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from pic.cli.project_files import pipeline_files, single_workflows
+from pic.cli.setup import job_kubeconfig, job_objects, job_steps, job_token, register
+from pic.cli.setup.job_steps import Action, Step
+from pic.cluster import listing, proxies
+from pic.cluster.endpoint import ServerAccess
+from pic.cluster.listing import ClusterAccess, Transport
+from pic.core import wording
+from pic.core.errors import ClusterError, SettingsError
+from pic.core.frozen import frozen
+from pic.core.pod_wording import USUAL_NAMESPACE
+from pic.run import stack_config
+from pic.settings.kinds import register_namespace
+from pic.settings.parse import Settings
+from pic.settings.permissions import Permission
+from pic.settings.stack_file import StackFile, short_name
+
+QUESTION = "Set up this account? [y/N] "
+_HALFWAY = (
+    "The job's account is not ready, and pic wrote no kubeconfig. What pic has done so far stays."
+    " Correct that, and repeat this command to go on."
+)
+
+
+@frozen
+class _Job:
+    """The account of one job, and the way to its cluster."""
+
+    name: str
+    namespace: str
+    granted: Sequence[Permission]
+    context: str
+    cluster: ClusterAccess
+    access: ServerAccess
+    transport: Transport
+
+    @property
+    def secret(self) -> job_objects.JobObject:
+        return job_objects.token_secret(self.name, self.namespace)
+
+    def kubeconfig(self, token: str) -> str:
+        return job_kubeconfig.text(self.access, self.name, token, self.context)
+
+
+def offer(stack: StackFile, forge: str, settings: Settings) -> str:
+    """Say how to get an account for a schedule that was written without one."""
+    repeat = f"repeat this command with {job_kubeconfig.FLAG} ~/pic.kubeconfig"
+    if register_namespace(settings) != register.DEFAULT:
+        return f"If the job has no account yet, {repeat}"
+    # A job should not write there, and the workflow names that namespace for its state.
+    part, name = single_workflows.SCHEDULE, short_name(stack.stack)
+    workflow = pipeline_files.single_path(forge, part, name, stack.root)
+    return (
+        f"If the job has no account yet, delete {workflow}, and {repeat} --register-namespace"
+        f" {USUAL_NAMESPACE}"
+    )
+
+
+def set_up(
+    stack: StackFile,
+    forge: str,
+    named: Path,
+    environment: Mapping[str, str],
+    consent: Callable[[], None],
+) -> Iterator[str]:
+    """Set up the account, write its kubeconfig, and yield the lines for the user.
+
+    Args:
+        stack: A stack that is bound to its cluster, and has its schedule.
+        forge: Runs that schedule.
+        named: The file for the kubeconfig.
+        environment: Selects the kubeconfig of an administrator.
+        consent: Is called after the steps are shown, and raises unless the user agrees.
+
+    Raises:
+        SettingsError: The file, a setting or the user's kubeconfig does not suit a job.
+        RefusedError: Another's object is in the way.
+        ClusterError: The cluster refuses a step, or the token does not work.
+    """
+    settings = stack_config.load(stack.root, stack.stack, (), environment).settings
+    job = _job(stack, forge, settings, environment)
+    file = job_kubeconfig.place(named, stack.root, job.name)
+    wanted = list(job_objects.objects(job.name, job.namespace, job.granted))
+    steps = job_steps.plan(job.transport, wanted, register_namespace(settings))
+    before = job_token.read(job.transport, job.secret)
+    if not steps and job_kubeconfig.is_written(file, job.kubeconfig(before)):
+        yield f"The job's account {job.namespace}/{job.name} and {file} are up to date."
+        return
+    yield from _shown(job, steps, file)
+    consent()
+    try:
+        for step in steps:
+            job_steps.take(job.transport, step)
+            yield f"{step.action}d {step.subject}"
+        token = job_token.issued(job.transport, job.secret)
+        job_token.prove(job_token.connect(job.cluster, job.access, token), job.granted)
+    except ClusterError as error:
+        raise ClusterError(f"{error}\n{_HALFWAY}") from error
+    # Once more, because the question may have waited for long.
+    job_kubeconfig.write(job_kubeconfig.place(file, stack.root, job.name), job.kubeconfig(token))
+    yield f"wrote {file}"
+    secret = single_workflows.kubeconfig_secret(stack.root, stack.stack, forge)
+    yield f"Store its content as {secret}, and then delete the file."
+    if token == before:
+        yield "The token is the same as before, so a kubeconfig that you have stored still works."
+
+
+def _job(stack: StackFile, forge: str, settings: Settings, environment: Mapping[str, str]) -> _Job:
+    if stack.settings().get("kubeconfig"):
+        problem = f"with {wording.setting('kubeconfig')}, the job would ignore its own kubeconfig"
+        raise SettingsError([f"{problem}. Remove it from {stack.display_path}, and set KUBECONFIG"])
+    cluster = listing.resolve(settings, environment)
+    access = cluster.first()
+    if not (access.verify and access.server.startswith("https:")):
+        server = job_kubeconfig.server_of(access)
+        problem = f"your kubeconfig does not verify {server}, so anyone could get the job's token"
+        remedy = "Use a kubeconfig with an https URL, and without insecure-skip-tls-verify"
+        raise SettingsError([f"{problem}. {remedy}"])
+    transport = listing.connect_to(cluster)
+    # The current context may have changed while the user answered questions.
+    if listing.read_cluster_id(transport, settings) != settings.cluster_id:
+        raise SettingsError([f"your kubeconfig no longer leads to the cluster of {stack.stack}"])
+    name = job_objects.account_name(stack.stack, settings)
+    state = single_workflows.state_namespace(stack.root, stack.stack, forge)
+    return _Job(
+        name=name,
+        namespace=job_steps.present_namespace(transport, name) or register_namespace(settings),
+        granted=job_objects.permissions(settings, state),
+        # The job reads the same stack file, and so looks for the context that it names.
+        context=settings.context or name,
+        cluster=cluster,
+        access=access,
+        transport=transport,
+    )
+
+
+def _shown(job: _Job, steps: Sequence[Step], file: Path) -> Iterator[str]:
+    yield f"For the job's account in {job_kubeconfig.server_of(job.access)}, pic will:"
+    for step in steps:
+        yield f"  {step}"
+        if "rules" in step.subject.fields and step.action is not Action.DELETE:
+            rules = job_objects.described(job.granted, step.subject.namespace)
+            yield from (f"      {it}" for it in rules)
+    yield f"  {'replace' if file.exists() else 'write'} {file}, which only you can read"
+    yield f"The token works until you delete the {job.secret}."
+    yield from _warnings(job)
+
+
+def _warnings(job: _Job) -> Iterator[str]:
+    places = {(it.resource, it.namespace) for it in job.granted}
+    if ("secrets", "") in places:
+        yield (
+            f"Warning: with {wording.setting('readSecrets')}, the job can read every Secret whose"
+            f" name it knows. To limit that, set {wording.setting('namespaces')}."
+        )
+    if ("configmaps", register.DEFAULT) in places:
+        yield (
+            f"Warning: the job can change every ConfigMap in {register.DEFAULT}, such as that of"
+            " the cluster's DNS, because the register or the state is there. See"
+            f" {wording.command('help')} run-on-a-schedule#the-jobs-account"
+        )
+    if job.access.proxy or proxies.is_local(job.access.server):
+        yield (
+            "Warning: you reach the cluster through a proxy or a local address. If the runner"
+            " needs another address, change the field server in the written file."
+        )

@@ -1,0 +1,153 @@
+"""Compares the account of a schedule's job with the cluster, and takes the steps that are left."""
+
+from collections.abc import Iterator, Sequence
+from enum import StrEnum
+from typing import assert_never
+
+from pic.cli.setup.job_objects import BINDING, CLUSTER_BINDING, LABEL, NAMESPACE, ROLE, JobObject
+from pic.cluster.listing import StatusError, Transport
+from pic.core import wording
+from pic.core.errors import ClusterError, RefusedError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping
+from pic.snapshot.loose import maps_at, name_of, word
+
+AS_ADMINISTRATOR = "This needs a kubeconfig that lets you administer the cluster"
+
+
+class Action(StrEnum):
+    """What happens to an object."""
+
+    CREATE = "create"
+    UPDATE = "update"
+    DELETE = "delete"
+
+
+@frozen
+class Step:
+    """One write.
+
+    Attributes:
+        version: The version of the object that pic has found to be its own.
+    """
+
+    action: Action
+    subject: JobObject
+    version: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.action} {self.subject}"
+
+
+def read(transport: Transport, subject: JobObject) -> Raw:
+    """Return an object; an empty one if it does not exist.
+
+    Raises:
+        ClusterError: It cannot be read.
+    """
+    return _get(transport, subject.path, str(subject))
+
+
+def _get(transport: Transport, path: str, what: str) -> Raw:
+    try:
+        return mapping(transport.get(path), what)
+    except StatusError as error:
+        if error.status == 404:
+            return {}
+        raise ClusterError(f"cannot read {what}: {error}. {AS_ADMINISTRATOR}") from error
+
+
+def present_namespace(transport: Transport, name: str) -> str:
+    """Return where the account is; empty for a new one. It stays there, and so keeps its token.
+
+    The binding tells, because a tenant could give an account of their own that name and label.
+    """
+    binding = read(transport, JobObject(CLUSTER_BINDING, name, "", {}))
+    if not _is_own(binding, name):
+        return ""
+    own = (it for it in maps_at(binding, "subjects") if it.get("name") == name)
+    return word(next(own, {}), "namespace")
+
+
+def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> list[Step]:
+    """Return the steps after which the cluster has these objects, and no other role of theirs.
+
+    Args:
+        transport: Acts as an administrator.
+        wanted: The objects of one account.
+        register: The one namespace that pic creates if it is missing.
+
+    Raises:
+        RefusedError: Another's object has one of the names.
+        ClusterError: The cluster cannot be read, or lacks a namespace.
+    """
+    steps, foreign = list(_namespaces(transport, wanted, register)), []
+    for subject in wanted:
+        live = read(transport, subject)
+        if not live:
+            steps.append(Step(Action.CREATE, subject))
+        elif not _is_own(live, subject.name):
+            foreign.append(str(subject))
+        elif any(live.get(key) != value for key, value in subject.fields.items()):
+            steps.append(Step(Action.UPDATE, subject, _version(live)))
+    if foreign:
+        raise RefusedError(
+            f"someone else has created {', '.join(foreign)}, so pic changed nothing in the cluster."
+            " Delete that if nobody needs it, and repeat this command"
+        )
+    return [*steps, *_obsolete(transport, wanted)]
+
+
+def _namespaces(transport: Transport, wanted: Sequence[JobObject], register: str) -> Iterator[Step]:
+    used = sorted({it.namespace for it in wanted} - {""})
+    missing = [it for it in used if not read(transport, JobObject(NAMESPACE, it, "", {}))]
+    if others := [it for it in missing if it != register]:
+        raise ClusterError(
+            f"the job needs a role in the namespace {' and in '.join(others)}, which the cluster"
+            " lacks, so pic changed nothing there. Create what is missing, or correct the settings,"
+            f" such as {wording.setting('namespaces')}. Then repeat this command"
+        )
+    if missing:
+        yield Step(Action.CREATE, JobObject(NAMESPACE, register, "", {}))
+
+
+def _obsolete(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[Step]:
+    """Yield the deletion of each role in a namespace that the settings no longer name."""
+    name, kept = wanted[0].name, {it.path for it in wanted}
+    for kind in (BINDING, ROLE):
+        everywhere = JobObject(kind, name, "", {}).collection
+        listed = _get(transport, f"{everywhere}?labelSelector={LABEL}%3D{name}", f"the {kind}s")
+        for live in maps_at(listed, "items"):
+            subject = JobObject(kind, name, word(live, "metadata", "namespace"), {})
+            if name_of(live) == name and subject.path not in kept:
+                yield Step(Action.DELETE, subject, _version(live))
+
+
+def _is_own(live: Raw, name: str) -> bool:
+    return word(live, "metadata", "labels", LABEL) == name
+
+
+def _version(live: Raw) -> str:
+    return word(live, "metadata", "resourceVersion")
+
+
+def take(transport: Transport, step: Step) -> None:
+    """Take a step. It fails if someone has created or changed the object since the plan.
+
+    Raises:
+        ClusterError: The cluster refuses, or does not answer.
+    """
+    subject, seen = step.subject, {"resourceVersion": step.version}
+    try:
+        match step.action:
+            case Action.CREATE:
+                transport.request("POST", subject.collection, subject.body())
+            case Action.UPDATE:
+                transport.request("PATCH", subject.path, {"metadata": seen, **subject.fields})
+            case Action.DELETE:
+                transport.request("DELETE", subject.path, {"preconditions": seen})
+            case _:
+                assert_never(step.action)
+    except StatusError as error:
+        remedy = f". {AS_ADMINISTRATOR}" if error.status == 403 else ""
+        raise ClusterError(f"cannot {step}: {error}{remedy}") from error
