@@ -5,6 +5,7 @@ provider and the Integration API all use the keys of `route_json`. Each adds its
 site and the health check.
 """
 
+from dataclasses import replace
 from operator import attrgetter
 
 from pic.core.frozen import frozen
@@ -33,6 +34,14 @@ class HealthCheck:
     enabled: bool = True
     mode: str = "http"
     status: int | None = None
+
+    def is_met_by(self, live: "HealthCheck | None") -> bool:
+        """Say whether a live check already has all that this planned one says."""
+        if live is None:
+            return False
+        interval = live.interval if self.interval is None else self.interval
+        status = live.status if self.status is None else self.status or None
+        return live == replace(self, interval=interval, status=status)
 
 
 CHECK_OFF = HealthCheck(enabled=False)

@@ -140,11 +140,14 @@ def of_targets(
     snapshot: Snapshot,
     cluster_sites: Collection[int],
     public_port: Port | None = None,
+    *,
+    by_scheme: bool = False,
 ) -> list[PathRoute]:
     """Return the routes that Pangolin makes of some targets, each of which has its site.
 
     `cluster_sites` are the sites that resolve the cluster's names. Elsewhere, a short name or an IP
-    address is no Service. `public_port` is that of a resource that is no HTTP host.
+    address is no Service. `public_port` is that of a resource that is no HTTP host. With
+    `by_scheme`, one port is another backend if Pangolin speaks another scheme to it.
     """
     # The targets of one path share a router, which has the highest of their priorities.
     routers: dict[object, list[Backend]] = {}
@@ -162,6 +165,8 @@ def of_targets(
             backend = f"{target.ip.lower()}:{target.port} at site {site_names.get(target.site)}"
             if service:
                 backend = _service_name(*service, target.port)
+            if by_scheme and target.method not in (None, "http"):
+                backend += f" by {target.method}"
             routes.append(PathRoute(match, backend + _rewrite(target, match), priority))
     return routes
 

@@ -102,7 +102,11 @@ def fates(
     if not is_checked:
         named.add(CHECK_REQUEST)
     others = (it for it in detail.forwarding.items() if it[0] not in named)
-    fated = [(word, name != CHECK_REQUEST) for name, word in others]
+    keeps_checks = all(
+        _keeps_check(target, planned.get(_key(site, target)))
+        for site, target in sites.in_force(detail.targets)
+    )
+    fated = [(word, name != CHECK_REQUEST or keeps_checks) for name, word in others]
     for site, target in sites.in_force(detail.targets):
         fated += _of_target(target, planned.get(_key(site, target)), is_checked=is_checked)
     idle = (it for it in detail.targets if not it.enabled)
@@ -137,6 +141,13 @@ def _key(site: int, target: Backend) -> tuple[int, Backend]:
     """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
     address = Backend(target.ip, target.port, target.method or "http")
     return site, replace(address, path=target.path, match=target.match)
+
+
+def _keeps_check(live: Backend, planned: Backend | None) -> bool:
+    """Say whether pic writes nothing to the health check of a target, if that has one."""
+    if live.health is None:
+        return True
+    return planned is not None and (planned.health is None or planned.health.is_met_by(live.health))
 
 
 def _of_target(

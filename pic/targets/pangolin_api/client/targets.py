@@ -5,6 +5,7 @@ sends a target only if something differs, and then the whole of it, with what ot
 """
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, text
@@ -64,11 +65,28 @@ def compare(
             creates.append(body)
             continue
         rest.remove(match)
+        if _has_check(match.fields, target.health):
+            body = _body(replace(target, health=None))
         if any(_value(match.fields, name) != (value or None) for name, value in body.items()):
             kept = {name: match.fields[name] for name in fields & match.fields.keys()}
             updates.append((match.id, {**kept, **body}))
     deletes = tuple(row.id for row in rest)
     return TargetChanges(tuple(creates), tuple(updates), deletes, has_checks and bool(deletes))
+
+
+def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
+    """Say whether a live target runs the wanted check, so that pic need not write it.
+
+    A check has parts that a plan cannot say, such as its host name, and writing it resets them.
+    That matters most for a held host, which is planned as it is read.
+    """
+    if wanted is None or not wanted.is_met_by(backend_of(fields).health):
+        return False
+    # Pangolin never runs a check that lacks one of these.
+    needed = ["hcHostname", "hcPort"]
+    if fields.get("hcMode") != "tcp":
+        needed += ["hcPath", "hcMethod"]
+    return all(map(fields.get, needed))
 
 
 def _is_same(fields: Raw, body: Raw) -> bool:

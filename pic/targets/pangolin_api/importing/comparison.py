@@ -99,6 +99,11 @@ class Trial:
             yield from map(_Change, routers.differences(target, successor))
             if successor.health and successor.health.enabled and not target.health:
                 yield _Change(f"{target.ip}:{target.port} gets a health check")
+            if target.rewrite_type and not target.rewrite:
+                words = (
+                    f"the idle {target.rewrite_type} of {target.path} goes, which has no new path"
+                )
+                yield _Change(words, is_noticeable=False)
             if successor.ip != target.ip:
                 yield _Change(f"{target.ip} becomes {successor.ip}", is_noticeable=False)
 
@@ -112,7 +117,9 @@ class Trial:
         return old, [replace(it, site=site) for site, it in placed]
 
     def _routes(self, targets: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
-        return reached.of_targets(targets, self._snapshot, self._sites, planned.port)
+        return reached.of_targets(
+            targets, self._snapshot, self._sites, planned.port, by_scheme=True
+        )
 
     def _check_reach(
         self, old: Sequence[Backend], new: Sequence[Backend], planned: Resource
@@ -120,12 +127,14 @@ class Trial:
         """Raise a `CannotMoveError` if a request may go to another backend than before."""
         after = self._routes(new, planned)
         meant = reached.as_meant(self._routes(old, planned), after)
+        if {it.method or "http" for it in old}.isdisjoint(it.method or "http" for it in new):
+            raise CannotMoveError("pic would reach its backend by another protocol")
         if gained := reach.gained(meant, after):
             raise CannotMoveError(f"pic would newly send {_listed(gained)}")
         if lost := reach.gained(after, meant):
             raise CannotMoveError(f"pic would no longer send {_listed(lost)}")
-        if set(map(_connection, old)) != set(map(_connection, new)):
-            raise CannotMoveError("pic would reach its backend by another protocol or site")
+        if {it.site for it in old} != {it.site for it in new}:
+            raise CannotMoveError("pic would reach its backend through another site")
 
     def _successor(self, target: Backend, new: Sequence[Backend], planned: Resource) -> Backend:
         """Return the planned target with the same site, scheme, backend and path."""
@@ -148,7 +157,8 @@ class Trial:
             successor.path,
             successor.match,
         )
-        if not parts or (stays and successor.health is None):
+        is_untouched = successor.health is None or successor.health.is_met_by(target.health)
+        if not parts or (stays and is_untouched):
             return
         advice = "Simplify the check in the dashboard"
         if target.ip != successor.ip:

@@ -28,7 +28,6 @@ class Destination:
         endpoints: The Service at each address and port of the targets that is one.
         outside_sites: Those of its sites that are not known to resolve the cluster's names.
         vouched_sites: Those of its sites for which only `--site` says that they do.
-        vital_checks: As in `Detail`.
         proxy: The ingress controller or Gateway among those Services; None without one.
         routes: The routes of that proxy that name the host.
         lines: Each target and each route with its backend, for a report.
@@ -39,7 +38,6 @@ class Destination:
     endpoints: Mapping[tuple[str, int], Endpoint]
     outside_sites: Sequence[Site]
     vouched_sites: Sequence[Site]
-    vital_checks: Mapping[tuple[str, int, str | None], Sequence[str]]
     proxy: Proxy | None
     routes: Sequence[ProxyRoute]
     lines: Sequence[str]
@@ -112,7 +110,6 @@ class Destinations:
             endpoints,
             outside_sites=[it for it in own_sites if it.id not in self.sites],
             vouched_sites=[it for it in own_sites if it.id in self._vouched],
-            vital_checks=detail.vital_checks if detail else {},
             proxy=virtual_host.proxy if virtual_host else None,
             routes=routes,
             lines=list(dict.fromkeys(lines)),

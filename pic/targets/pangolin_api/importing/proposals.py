@@ -22,6 +22,7 @@ from pic.model.notices import Ref
 from pic.model.plan import LiveResource
 from pic.model.policy import lets_everyone_in
 from pic.model.published import BY_ID
+from pic.planning.hosts import reached
 from pic.planning.hosts.gateway.attachment import entry_for
 from pic.planning.hosts.proxies.proxy_service import unreserved
 from pic.planning.sources import selection
@@ -106,6 +107,12 @@ def propose(
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
+    matches = [reached.match_of(it) for it in targets]
+    if len(set(matches)) < len(matches):
+        raise CannotMoveError(
+            "it has several targets for one path, and pic can give a path only one. Keep one of"
+            " them, or put one Service in front of them"
+        )
     _check_cluster_domain(destination, settings)
 
     values: dict[str, object] = {}
@@ -158,7 +165,8 @@ def _direct(
         created[about] = Edit(about, {}, {"type": "ExternalName", "externalName": address})
         legs.append(_Leg(target, Service(namespace, about.name), target.port))
         if addresses.is_ipv4(address) or not settings.allow_external_name:
-            needed.append((namespace, f"{address}:{target.port}"))
+            ports = (target.port, target.health and target.health.port)
+            needed += [(namespace, f"{address}:{it}") for it in ports if it]
 
     edits = []
     if external.is_new and namespace == external.namespace:
@@ -170,7 +178,7 @@ def _direct(
         edits.append(Edit(about, _annotations({**values, **listed}), spec))
     else:
         edits += created.values()
-        edits += _new_ingresses(live, legs, destination, {**values, **_of_host(live)}, settings)
+        edits += _new_ingresses(live, legs, {**values, **_of_host(live)}, settings)
     return ProposedMove(live.host, edits, addresses=needed)
 
 
@@ -277,7 +285,6 @@ def _proxy_service(destination: Destination) -> str:
 def _new_ingresses(
     live: LiveResource,
     legs: Iterable[_Leg],
-    destination: Destination,
     values: Values,
     settings: Settings,
 ) -> Iterator[Edit]:
@@ -287,8 +294,7 @@ def _new_ingresses(
     for target, service, port in legs:
         namespace = service.namespace
         path, path_type = target_annotations.path_of(target)
-        is_vital = (target.ip, target.port, target.path) in destination.vital_checks
-        own = target_annotations.of(target, service, settings, leaves_check=is_vital)
+        own = target_annotations.of(target, service, settings)
         backend = {"service": {"name": service.name, "port": {"number": port}}}
         row = {"path": path, "pathType": path_type, "backend": backend}
         groups.setdefault(tuple(_annotations({**values, **own}).items()), []).append(row)

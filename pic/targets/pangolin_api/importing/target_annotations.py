@@ -15,17 +15,14 @@ SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
 _EXPRESSION = "ImplementationSpecific"
 
 
-def of(target: Backend, service: Service, settings: Settings, *, leaves_check: bool) -> Values:
-    """Return the annotations that apply only to the paths of their own Ingress.
-
-    With `leaves_check`, there is none for the health check, so pic leaves that as it is.
-    """
+def of(target: Backend, service: Service, settings: Settings) -> Values:
+    """Return the annotations that apply only to the paths of their own Ingress."""
     _, path_type = path_of(target)
     return {
         "backend-scheme": _scheme(target, service, settings),
         "path-regex": path_type == _EXPRESSION,
         **_of_rewrite(target, path_type),
-        **({} if leaves_check else _of_check(target)),
+        **_of_check(target),
     }
 
 

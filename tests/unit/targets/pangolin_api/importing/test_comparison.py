@@ -7,6 +7,8 @@ from tests.support.wording import says
 
 CHECK = {"hcEnabled": True, "hcHostname": WEB["ip"], "hcPort": 80, "hcInterval": 30}
 HTTP_CHECK = CHECK | {"hcMode": "http", "hcScheme": "http", "hcPath": "/up", "hcMethod": "GET"}
+ROOT = {"path": "/", "pathMatchType": "prefix"}
+SHADOWED = {"path": "/hook", "pathMatchType": "exact", "priority": 1}
 API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
 
 
@@ -17,7 +19,7 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
         ([WEB, WEB | API], {}, "/apix"),
         ([WEB, WEB | {"port": 81, "enabled": False}], {}, "disabled target"),
         ([WEB | HTTP_CHECK | {"ip": "web.red.svc", "hcHostname": "web.red.svc"}], {}, "timeout"),
-        ([WEB | HTTP_CHECK | {"hcMethod": "HEAD"}], {}, "method"),
+        ([WEB | HTTP_CHECK | {"hcMethod": "HEAD"} | ROOT], {}, "method"),
         ([WEB, WEB | {"siteId": OFFICE}], {}, "health check"),
         ([CONTROLLER], {"columns": {"tlsServerName": "inner.example.org"}}, "inner.example.org"),
     ],
@@ -45,10 +47,11 @@ def test_a_difference_is_named(lab, targets, parts, fact):
     ("targets", "fact"),
     [
         ([CONTROLLER | {"path": "/hook", "pathMatchType": "prefix"}], "/ to web.red:80"),
-        ([WEB, WEB | {"port": 81}], "/ to web.red:81"),
+        ([WEB, WEB | {"port": 81}], "several targets"),
         ([WEB | {"method": "h2c"}], "protocol"),
+        ([WEB | {"method": "https"}, WEB | SHADOWED], "/hook to web.red:80"),
     ],
-    ids=["a part of a proxy", "two backends", "h2c"],
+    ids=["a part of a proxy", "two backends", "h2c", "a shadowed scheme"],
 )
 def test_a_move_that_changes_where_requests_go_is_not_proposed(lab, targets, fact):
     lab.ingress("red/a", "a")
@@ -126,7 +129,7 @@ def test_a_check_that_no_annotation_can_say_stays_as_it_is(lab, part):
 
 @pytest.mark.parametrize("part", VITAL, ids=lambda it: next(iter(it)))
 def test_a_host_gets_no_proposal_if_such_a_check_would_go_with_its_target(lab, part):
-    lab.resource("a", WEB | HTTP_CHECK | {"path": "/", "pathMatchType": "prefix"} | part)
+    lab.resource("a", WEB | HTTP_CHECK | ROOT | part)
 
     assert says(lab.proposed()["a"]["reason"], "health check")
 
@@ -142,3 +145,23 @@ def test_a_host_without_https_is_warned_of_its_status(lab):
     lab.resource("a", WEB, columns={"ssl": False})
 
     assert says(lab.proposed()["a"]["warnings"], "pic status")
+
+
+@pytest.mark.parametrize("is_annotated", [True, False])
+def test_a_check_from_the_dashboard_outlasts_a_hold_of_its_host(lab, is_annotated):
+    own = {"hcScheme": "https", "hcMethod": "HEAD", "hcHostname": "other.lan"}
+    row = lab.resource("a", WEB | HTTP_CHECK | own, password=True)
+    (target,) = lab.server.store.targets_of(row["resourceId"])
+    before = dict(target)
+    check = {"health_check_path": "/up"} if is_annotated else {}
+    lab.project(takeOver=["a.example.com"])
+    lab.ingress("red/other", "other", class_name="pangolin")
+    lab.ingress("red/a", "a", class_name="pangolin", sso="false", **check)
+    assert lab.deploy().code == 0
+
+    del lab.cluster.objects["Ingress", "red", "a"]
+    assert lab.deploy().held
+    lab.ingress("red/a", "a", class_name="pangolin", sso="false", **check)
+
+    assert [lab.deploy().code for _ in range(2)] == [0, 0]
+    assert [*lab.server.store.targets_of(row["resourceId"])] == [before]

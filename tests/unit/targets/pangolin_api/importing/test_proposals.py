@@ -7,6 +7,7 @@ from tests.support.homelab import CONTROLLER, GATEWAY, OFFICE, WEB, Homelab
 from tests.support.wording import says
 
 NEW = "Ingress red/pangolin-a.example.com"
+HOOK = {"path": "/hook", "pathMatchType": "exact"}
 CHECK = {"hcEnabled": True, "hcHostname": WEB["ip"], "hcPort": 80, "hcInterval": 30}
 
 
@@ -80,8 +81,8 @@ def test_a_host_behind_a_proxy_opts_in_and_no_other_host_does(lab):
     [
         ([WEB | {"enabled": False}], "no enabled target"),
         ([WEB, WEB | {"port": 81, "siteId": OFFICE}], "different targets"),
-        ([CONTROLLER, {"ip": "192.0.2.7", "port": 80}], "proxy"),
-        ([WEB, {"ip": "web.blue", "port": 80}], "several namespaces"),
+        ([CONTROLLER, {"ip": "192.0.2.7", "port": 80} | HOOK], "proxy"),
+        ([WEB, {"ip": "web.blue", "port": 80} | HOOK], "several namespaces"),
         ([CONTROLLER], "no route"),
     ],
     ids=["disabled target", "sites", "proxy and machine", "namespaces", "no route"],
