@@ -339,6 +339,7 @@ class Held:
         opens: Whether the host would become public, where `new` names only what it loses.
         together_with: The digests of the host's other changes, if this one cannot be deployed
             without them.
+        only_drops_paths: Whether it is a take-over that waits for nothing but a dropped path.
     """
 
     host: str
@@ -352,6 +353,7 @@ class Held:
     is_withheld: bool = field(default=False, compare=False)
     opens: bool = field(default=False, compare=False)
     together_with: tuple[str, ...] = field(default=(), compare=False)
+    only_drops_paths: bool = field(default=False, compare=False)
 
     @property
     def approval(self) -> str:

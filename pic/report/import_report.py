@@ -119,6 +119,7 @@ class Import:
         sites: The niceIds of the sites that are known to resolve the cluster's names.
         site_names: The same sites as the dashboard calls them.
         own_objects: The titles of those `manifests` that only add annotations to a user's object.
+        overwrites: Whether one of them changes an annotation, which kubectl must be told to do.
         settings: The whole value of each setting that the stack needs, as `--config` takes it.
         further_hosts: The new hosts that `pic up` would expose with or without the proposals.
     """
@@ -131,6 +132,7 @@ class Import:
     further_hosts: Sequence[str] = ()
     site_names: Sequence[str] = ()
     own_objects: Sequence[str] = ()
+    overwrites: bool = False
 
 
 def verdict(found: Import) -> str:
@@ -273,7 +275,8 @@ def next_steps(
     if found.manifests:
         again = [shlex.quote(it) for it in (*flags, "--output", "yaml")]
         lines += _continued([wording.command("import"), *again, ">", file])
-        lines.append(f"  kubectl apply --server-side --field-manager {MANAGER} -f {file}")
+        force = " --force-conflicts" if found.overwrites else ""
+        lines.append(f"  kubectl apply --server-side --field-manager {MANAGER}{force} -f {file}")
     lines.append(f"  {wording.command('init', named)}")
     for key, value in found.settings.items():
         lines[-1] += " \\"
@@ -343,8 +346,9 @@ def render_yaml(found: Import, steps: Sequence[str]) -> str:
         head += ["", *_DO_NOT_DELETE, f"  {way_back}"]
     documents = []
     for manifest in found.manifests:
-        metadata = mapping(manifest["metadata"], "metadata")
-        about = Ref(text(manifest["kind"]), text(metadata.get("namespace")), text(metadata["name"]))
+        metadata = mapping(manifest.get("metadata"), "metadata")
+        kind = text(manifest.get("kind"))
+        about = Ref(kind, text(metadata.get("namespace")), text(metadata.get("name")))
         remark = "New"
         if about.title in found.own_objects:
             remark = "YOUR OWN OBJECT: this only adds annotations to it"

@@ -222,6 +222,7 @@ class _Proof:
                     list({**self._entries, **proved}.values()),
                     manifests=list(manifests.values()),
                     own_objects=[it.title for it in manifests if it in own],
+                    overwrites=self._objects.overwrites(self._edits),
                     settings={**self._request.given, **settings},
                     further_hosts=sorted(context.plan.hosts - existing),
                 )

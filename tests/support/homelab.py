@@ -137,7 +137,8 @@ class Homelab(Site):
                 metadata = old["metadata"] | metadata | {"annotations": annotations}
                 self.put(*key, old | manifest | {"metadata": metadata})
             else:
-                self.put(*key, manifest)
+                status = {"status": old["status"]} if old and "status" in old else {}
+                self.put(*key, manifest | status)
 
     # The dashboard
 

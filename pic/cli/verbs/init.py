@@ -2,6 +2,7 @@
 
 import argparse
 import contextlib
+import re
 import shutil
 import sys
 from collections.abc import Iterable, Mapping
@@ -374,7 +375,8 @@ def _print(lines: Iterable[str]) -> None:
 def _overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -> dict[str, object]:
     """Return the settings that the flags give, and who uses the cluster."""
     stored = file.settings() if file.path.exists() else {}
-    overrides = stack_config.overrides(options.config)
+    # `pic import` prints a long value in several lines, which would be hard to edit in the file.
+    overrides = stack_config.overrides([re.sub(r",\n\s*", ", ", it) for it in options.config])
     overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
     if options.tenants:
         overrides["tenants"] = options.tenants

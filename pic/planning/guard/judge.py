@@ -400,6 +400,7 @@ def _as_held(change: GuardedChange, digest: str) -> Held:
         change.meanwhile,
         change.is_withheld,
         change.opens,
+        only_drops_paths=change.only_drops_paths,
     )
 
 

@@ -334,6 +334,7 @@ class GuardedChange:
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change at a proxy, what the register notes once the change is approved.
         cause: The routes and filters behind a change at a proxy. Many hosts may share them.
+        only_drops_paths: As in `Held`.
         is_take_over: Whether it is a take-over as a whole, of which nothing passes during a hold.
         closes: Whether it is a deletion for which the host is closed during the hold.
         loses: What its approval deletes that pic cannot make again, in the words of `reason`.
@@ -355,6 +356,7 @@ class GuardedChange:
     tokens: tuple[str, ...] = ()
     cause: str = ""
     is_take_over: bool = False
+    only_drops_paths: bool = False
     closes: bool = False
     loses: tuple[str, ...] = ()
     meanwhile: str = ""

@@ -68,6 +68,7 @@ def with_reach(
                 meanwhile="is not taken over, and stays as it is",
                 opens=any(it.opens for it in others),
                 is_take_over=True,
+                only_drops_paths=not gained and not others,
             )
         )
     return found

@@ -5,7 +5,7 @@ flaw: it is left out, and `pic.planning.hosts.merge` decides what that means for
 """
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple, assert_never
 
@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
-from pic.model.backends import UNKNOWN_PORT, Backend
+from pic.model.backends import UNKNOWN_PORT, Backend, HealthCheck
 from pic.model.ingress import (
     Ingress,
     IngressBackend,
@@ -183,6 +183,17 @@ class Resolver:
         number = _checked_port(port.port, service.name)
         self._check_allowed(service, address, number)
         return self._resolved(address, number, service.name, port, scheme)
+
+    def check_probes(
+        self, backends: Iterable[IngressBackend | None], namespace: str, check: HealthCheck | None
+    ) -> None:
+        """Raise a `BackendError` if a health check asks a port that the settings do not allow."""
+        if not (check and check.port):
+            return
+        for backend in map(_usable, backends):
+            service = (self.services or {}).get((backend.namespace or namespace, backend.service))
+            if service and service.external:
+                self._check_allowed(service, self._external_address(service), check.port)
 
     def _external_address(self, service: Service) -> str:
         """Return the name or the IPv4 address of an ExternalName Service."""
@@ -520,6 +531,7 @@ class Routes:
         backends = (path.backend, *path.others)
         try:
             resolved = [self.resolver.resolve(it, namespace, options.scheme) for it in backends]
+            self.resolver.check_probes(backends, namespace, options.health)
         except BackendError as error:
             message = f"{where}: {error}"
             # An HTTPRoute that lacks a rule is not exposed at all.

@@ -78,7 +78,11 @@ def routes(host: Resource) -> list[str]:
 def _route(backend: Backend, host: Resource) -> str:
     line = f"{'' if host.port else f'{path(backend)} '}→ {address(backend, host.namespace)}"
     if backend.rewrite or backend.rewrite_type:
-        line += f", rewritten to {(backend.rewrite or '/').removesuffix('$1') or '/'}"
+        new = backend.rewrite or "/"
+        # For a Prefix, pic itself has added the group that keeps the rest of the path.
+        if not path(backend).endswith("(regex)"):
+            new = new.removesuffix("$1") or "/"
+        line += f", rewritten to {new}"
     if (check := backend.health) and check.enabled:
         line += f", health check {check.path if check.mode == 'http' else check.mode}"
     return line

@@ -48,6 +48,14 @@ class Objects:
         # kubectl applies them in this order, and a namespace must exist before its objects.
         return dict(sorted(found.items(), key=lambda it: it[0].kind != NAMESPACE))
 
+    def overwrites(self, edits: Iterable[Edit]) -> bool:
+        """Say whether a manifest gives another value to an annotation that its object has."""
+        for about, manifest in self.manifests(edits).items():
+            has = _annotations(self._bodies.get(about))
+            if any(has.get(key, value) != value for key, value in _annotations(manifest).items()):
+                return True
+        return False
+
     def _is_new(self, edit: Edit) -> bool:
         """Say whether the cluster lacks an edit. A user may have made it by hand, or in git."""
         has = _annotations(self._bodies.get(edit.about))

@@ -4,6 +4,7 @@ import pytest
 
 from pic.model.notices import Reason, Verdict
 from pic.planning.sources.annotations import PREFIX
+from pic.report.plans.notice_blocks import would
 from pic.settings.parse import Tenants
 from tests.support.api import CORE, ingress, service
 from tests.support.controllers import HOST as BEHIND_PROXY
@@ -83,7 +84,7 @@ def test_a_dropped_path_is_held_behind_a_login_too(publisher):
     [held] = publisher.deploy().plan.held
 
     assert (held.verdict, made.row()) == (Verdict.WEAKENED, before)
-    assert says(held.reason, "^/(login|logout)")
+    assert says(f"{would(held)}: {held.reason}", "^/(login|logout)")
     assert publisher.deploy(acknowledge=held.digest).plan.held == ()
     assert publisher.id_of() == made.id
 

@@ -98,3 +98,20 @@ def test_an_address_that_kubernetes_refuses_gets_no_manifest(lab, address):
 
     assert report.document["manifests"] == []
     assert says(report["a"]["reason"], address)
+
+
+def test_a_health_check_at_another_port_needs_an_entry_of_its_own(lab):
+    check = {"hcEnabled": True, "hcHostname": "nas.lan", "hcPort": 9000, "hcInterval": 30}
+    lab.resource("a", NAS | check | {"hcMode": "tcp"})
+    assert lab.proposed().setting("addressPolicy") == {
+        "pic-external": ["nas.lan:5000", "nas.lan:9000"]
+    }
+    assert lab.move().code == 0
+
+    backend = {"class_name": "pangolin", "service": "pangolin-nas-lan"}
+    body = lab.ingress("pic-external/b", "b", health_check_port="22", **backend)
+    body["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["port"]["number"] = 5000
+    result = lab.deploy()
+
+    assert "nas.lan:22" in result.out + result.err
+    assert [it["fullDomain"] for it in lab.server.store.resources.values()] == ["a.example.com"]

@@ -111,3 +111,13 @@ def test_one_manifest_has_all_ports_of_a_service_with_those_that_it_had(lab):
     }
     assert lab.move().code == 0
     assert set(lab.proposed().outcomes.values()) == {"managed"}
+
+
+@pytest.mark.parametrize(("dormant", "forces"), [({}, False), ({"sso": "true"}, True)])
+def test_kubectl_is_forced_only_if_an_annotation_gets_another_value(lab, dormant, forces):
+    lab.ingress("red/a", "a", **dormant)
+    lab.resource("a", CONTROLLER)
+
+    _, apply, *_ = commands(lab.imported().out)
+
+    assert ("--force-conflicts" in apply) is forces
