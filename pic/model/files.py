@@ -11,6 +11,7 @@ from pic.model.notices import Ref
 from pic.model.unused import Unused
 
 FILE = "File"
+RENDER_COMMAND = Ref("Flag", "", "--render-command")
 
 
 @frozen
@@ -144,6 +145,7 @@ class Unrendered:
         change: Unknown without the files of the target branch.
         through: The keys of its values that the branch changes.
         why: A sentence on why it is not reviewed, if that is not for want of a tool's output.
+        cause: The same as a clause, which follows the words for what the branch changes.
     """
 
     about: Ref
@@ -151,6 +153,7 @@ class Unrendered:
     through: tuple[str, ...] = ()
     why: str = ""
     urgency: Urgency = Urgency.UNKNOWN
+    cause: str = ""
 
 
 @frozen
@@ -180,6 +183,7 @@ class FilesRead:
         transformers: What may make a tool apply an object otherwise than it is written.
         render_failure: Why the output of `--render-command` may be incomplete; else empty.
         fails_anew: Whether that is so on only one side.
+        has_failed: Whether the command has failed on a side, and not only left something out.
         unfilled: The variables without a value, for which a review cannot judge an object.
         unused: The objects that are no sources, and may be meant for pic.
         secrets: Whether each Secret has pic's label; None where a controller makes the Secret.
@@ -211,6 +215,7 @@ class FilesRead:
     transformers: tuple[Ref, ...] = ()
     render_failure: str = ""
     fails_anew: bool = False
+    has_failed: bool = False
     unfilled: tuple[str, ...] = ()
     unused: tuple[Unused, ...] = ()
     secrets: Mapping[tuple[str, str], bool | None] = field(default_factory=dict)

@@ -14,6 +14,7 @@ from pic.core.frozen import frozen
 from pic.model.files import FilesRead
 from pic.run.offline import side_settings
 from pic.run.offline.side_settings import Choice, SideSettings
+from pic.settings.parse import Settings
 from pic.snapshot.files import (
     applied,
     branch,
@@ -65,7 +66,7 @@ def read(
     with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
         base, head = (_render(options.render_command, it, both, Path(scratch)) for it in (old, new))
         result, settings = _compared(options, environment, both, base.side, head.side)
-    return _with_unshown(result, base, head), settings
+    return _with_unshown(result, base, head, settings.branch), settings
 
 
 def _compared(
@@ -109,7 +110,7 @@ def _render(command: str, side: _Side, both: Sides, scratch: Path) -> _Rendered:
     return _Rendered(_Side(side.name, [str(file)], options), sources, failure)
 
 
-def _with_unshown(result: Applied, base: _Rendered, head: _Rendered) -> Applied:
+def _with_unshown(result: Applied, base: _Rendered, head: _Rendered, settings: Settings) -> Applied:
     """Return the objects of a review, with the changes that the output does not show."""
     files = result.after.files or FilesRead()
     before = base.failure or render_command.without_output(result.base_files)
@@ -120,8 +121,15 @@ def _with_unshown(result: Applied, base: _Rendered, head: _Rendered) -> Applied:
             f"its output for {side} is incomplete, so a host may only seem to be added or removed:"
             f" {after or before}"
         )
-        files = replace(files, render_failure=failure, fails_anew=bool(before) != bool(after))
-    missed = render_command.unshown(files, result.base_files, head.sources, base.sources)
+        files = replace(
+            files,
+            render_failure=failure,
+            fails_anew=bool(before) != bool(after),
+            has_failed=bool(base.failure or head.failure),
+        )
+    missed = render_command.unshown(
+        (files, result.base_files), (head.sources, base.sources), settings
+    )
     files = replace(files, unrendered=(*files.unrendered, *missed))
     return replace(result, after=replace(result.after, files=files))
 

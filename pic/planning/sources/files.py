@@ -8,7 +8,14 @@ of a kind that was not read at all, unless the user says that the files hold eve
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.model.files import Change, FilesRead, Unrendered, Urgency, kustomize_command
+from pic.model.files import (
+    RENDER_COMMAND,
+    Change,
+    FilesRead,
+    Unrendered,
+    Urgency,
+    kustomize_command,
+)
 from pic.model.names import ASSUMED_SERVICE
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.planning.sources.annotations import listed
@@ -154,8 +161,8 @@ def _unreviewed(files: FilesRead) -> Iterator[Notice]:
         message = f"the new version of the chart of {listed([it.about.title for it in charts])}"
         yield Notice(Reason.NOT_RENDERED, charts[0].about, f"{message} is not rendered")
     if files.render_failure:
-        about = Ref("Flag", "", "--render-command")
-        yield Notice(Reason.NOT_RENDERED, about, files.render_failure, urgent=files.fails_anew)
+        failure = files.render_failure
+        yield Notice(Reason.NOT_RENDERED, RENDER_COMMAND, failure, urgent=files.fails_anew)
 
 
 def of_unreviewed(it: Unrendered) -> Notice:
@@ -166,6 +173,9 @@ def of_unreviewed(it: Unrendered) -> Notice:
     message = "this source is not rendered, so this report does not show its hosts"
     if it.change is not Change.UNKNOWN:
         what = listed([key[:_LONGEST] for key in it.through]) or "it"
+        if it.cause:
+            message = f"the branch {_VERBS[it.change]} {what}, and {it.cause}"
+            return Notice(Reason.NOT_RENDERED, it.about, message, urgent=True)
         message = (
             f"the branch {_VERBS[it.change]} {what}. This is not rendered, so this report does not"
             " show whether hosts are added, are removed or lose their login"

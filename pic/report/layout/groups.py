@@ -9,6 +9,8 @@ from pic.model.serialise import Json
 # Up to so many notices are shown one by one.
 FEW = 12
 FIRST = 3
+# The share of their words that two messages with one cause have in common.
+_ALIKE = 0.7
 
 
 @frozen
@@ -52,6 +54,34 @@ def grouped(notices: Sequence[Notice]) -> list[Group]:
         by_kind.setdefault((notice.level, notice.reason), []).append(notice)
     groups = [Group(*kind, tuple(members)) for kind, members in by_kind.items()]
     return sorted(groups, key=lambda it: (it.level is not Level.WARNING, it.reason))
+
+
+def by_cause(notices: Sequence[Notice]) -> list[Group]:
+    """Return the groups of `grouped`, split so that the first notice of each speaks for all.
+
+    One reason may have many causes. Notices have the same one if they blame the same annotation,
+    and if their messages differ in few words, such as the name of a Service.
+    """
+    found = []
+    for group in grouped(notices):
+        causes: list[tuple[str, set[str], list[Notice]]] = []
+        for notice in group.notices:
+            words = _words(notice)
+            for annotation, first_words, members in causes:
+                is_alike = len(words & first_words) >= _ALIKE * len(words | first_words)
+                if is_alike and annotation == notice.annotation:
+                    members.append(notice)
+                    break
+            else:
+                causes.append((notice.annotation, words, [notice]))
+        found += [Group(group.level, group.reason, tuple(members)) for *_, members in causes]
+    return found
+
+
+def _words(notice: Notice) -> set[str]:
+    """Return the plain words of a message. Paths, hosts, keys and numbers are none."""
+    words = {it.rstrip(".,:;") for it in notice.message.split()}
+    return {it for it in words if it.isalpha()} - {notice.about.namespace, notice.about.name}
 
 
 def as_json(notices: Sequence[Notice]) -> list[Json]:

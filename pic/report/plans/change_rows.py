@@ -88,6 +88,8 @@ def verdict(review: Review) -> str:
     if still_open := {it.host for it in review.notices if it.is_still_open}:
         clauses.insert(0, f"{counted(len(still_open), HOST)} would stay public")
     text = sentence(", ".join(clauses)).removesuffix(".")
+    if review.render_failure:
+        return f"{summary.RENDERER_FAILED}. {text}"
     if not review.refusals:
         return text
     return f"Refused. {text}" if review.has_changes or review.changes.held else "Refused"

@@ -53,7 +53,7 @@ def kept(review: Review) -> BlockList:
 
 def notices(review: Review, level: Level) -> list[BlockList]:
     """Return the notices of a level as one list. Many are listed by reason, and then one by one."""
-    chosen = [it for it in review.notices if it.level is level]
+    chosen = [it for it in review.further_notices if it.level is level]
     opened = newly_public(review.hosts)
     if level is not Level.WARNING:
         return list(_notices(text.NOTES, chosen, opened, ()))

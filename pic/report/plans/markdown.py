@@ -48,6 +48,7 @@ def render_review(review: Review) -> str:
         f"### {prose(change_rows.verdict(review))}",
         "",
         f"{about}.",
+        *_caution(_INCOMPLETE, filter(None, [review.render_failure])),
         *_caution(_INCOMPLETE, review.changes.unread),
         *_caution("A deployment would be refused:", (it.message for it in review.refusals)),
     ]

@@ -31,6 +31,8 @@ _ENGLISH = frozenset(
 
 def would(held: Held) -> str:
     """Return what an approval would let happen, as the end of a sentence about the host."""
+    if held.only_drops_paths:
+        return "would lose a path"
     return OPENS if opens(held) else WOULD[held.verdict]
 
 
@@ -76,7 +78,7 @@ def _held_details(held: Held, approval: Callable[[str], str] | None) -> Iterator
 
 
 def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:
-    """Return a block for each notice, or else for each reason with its first notice.
+    """Return a block for each notice, or else for each cause with its first notice.
 
     Args:
         notices: The notices, in their order.
@@ -92,7 +94,7 @@ def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool
         *risks,
         *(
             _notice(it.notices[0], opened) if len(it.notices) == 1 else _group(it)
-            for it in groups.grouped(others)
+            for it in groups.by_cause(others)
         ),
     ]
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.files import FilesRead, Unrendered, Urgency
+from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import (
@@ -68,6 +68,8 @@ class Review:
         changes_settings: Whether the branch changes settings whose effect it cannot show.
         perhaps_removed: The hosts that the base refuses, and that the branch no longer asks for.
             Files do not show whether the stack still has them from an earlier commit.
+        render_failure: How the renderer has failed; empty if it has not. Each report begins with
+            it, since a host may then only seem to be added or removed.
     """
 
     project: str
@@ -91,6 +93,14 @@ class Review:
     caveat: str = ""
     changes_settings: bool = False
     perhaps_removed: tuple[str, ...] = ()
+    render_failure: str = ""
+
+    @property
+    def further_notices(self) -> tuple[Notice, ...]:
+        """The notices without that of `render_failure`."""
+        if not self.render_failure:
+            return self.notices
+        return tuple(it for it in self.notices if it.about != RENDER_COMMAND)
 
     @property
     def openings(self) -> list[HostChange]:
@@ -210,7 +220,13 @@ def with_account(review: Review, files: FilesRead) -> Review:
     notices = tuple(sorted(review.notices, key=lambda it: it.about not in first))
     # With a base, every change is accounted for, so what was left out does not matter.
     partial = bool(unreviewed) if files.has_base else review.partial
-    return replace(review, notices=notices, unrendered=unreviewed, partial=partial)
+    failure = ""
+    # A Kustomization that is suspended on both sides is no news.
+    if files.has_failed or files.fails_anew:
+        failure = f"{RENDER_COMMAND.name}: {files.render_failure}"
+    return replace(
+        review, notices=notices, unrendered=unreviewed, partial=partial, render_failure=failure
+    )
 
 
 def _unresolved(plan: Plan) -> Iterator[Record]:
@@ -250,6 +266,7 @@ def as_json(review: Review) -> Json:
     This is the public format of `pic diff --output json` and `pic preview --output json`. The keys
     that do not explain themselves:
 
+    - `renderFailure`: How `--render-command` has failed, if it has.
     - `offline`, `caveat`: Present with --offline, where each digest is empty.
     - `unread`: The targets that pic could not read, if any. A count that depends on one is null.
     - `counts.register`: How many ConfigMaps of the register pic would write.
@@ -281,6 +298,7 @@ def as_json(review: Review) -> Json:
     gone = [{"host": entry.host, **place_json(entry.key)} for entry in changes.collected]
     unrendered = list(map(_json_unrendered, review.unrendered))
     return {
+        **({"renderFailure": review.render_failure} if review.render_failure else {}),
         "version": VERSION,
         "project": review.project,
         "stack": review.stack,

@@ -17,6 +17,7 @@ from pic.report.plans.notice_blocks import OPENS, would
 from pic.report.plans.review import Review
 
 _RECORDS_UNREAD = "the DNS records were not compared"
+RENDERER_FAILED = "The renderer has failed, so this review is incomplete"
 STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how to approve it."
 
 

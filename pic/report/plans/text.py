@@ -245,15 +245,16 @@ def render_changes(
 
 def render_review(review: Review, view: View = USUAL) -> str:
     """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
-    notices = _besides_read_failures(review.notices, review.changes.unread)
+    notices = _besides_read_failures(review.further_notices, review.changes.unread)
     return _joined(
+        visible(review.render_failure),
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
         _held(review),
         _warnings_and_changes(replace(review, notices=notices), view),
         _kept(review.held_records),
-        _notes(review.notices, view),
-        _further(review.notices, view),
+        _notes(review.further_notices, view),
+        _further(review.further_notices, view),
         sources(review.sources, view),
         "\n".join(
             filter(

@@ -1,7 +1,8 @@
 """Accounts for everything that a branch changes in files. No I/O.
 
 A change is *reviewed* if pic plans the object, or if both sides have what a tool makes of it. It is
-*irrelevant* if `irrelevant.py` lists it. Everything else is *not reviewed*.
+*irrelevant* if `irrelevant.py` lists it and it is none of the `gatekeepers.py`, or if it is
+harmless `configuration.py`. Everything else is *not reviewed*.
 """
 
 import re
@@ -21,18 +22,31 @@ from pic.model.files import (
     Unrendered,
     Urgency,
 )
+from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Ref
-from pic.snapshot.files import irrelevant, producers, values
+from pic.settings.kinds import CONFIG_MAP
+from pic.settings.parse import Settings
+from pic.snapshot import parse
+from pic.snapshot.files import configuration, irrelevant, producers, values
+from pic.snapshot.files.configuration import Configuration
+from pic.snapshot.files.gatekeepers import Gatekeepers
 from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
 from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
 
 _MOVED = "the branch moves it to another file, which may decide whether it is applied"
+_OF_GATEKEEPER = "it belongs to pic or to a listed proxy, so it may decide what is exposed"
+OF_ARGO = "no output shows what Argo CD makes of that"
+_UNKNOWN = "pic cannot tell whether that affects a host"
 _ANY_KIND = ""
+# Files that only a renderer can make sense of.
+_TO_RENDER = re.compile(r"(.*/)?(Chart\.yaml|[^/]*values[^/]*\.ya?ml|[^/]*\.(j|lib)sonnet)")
+# Charts repeat the version of their image in these labels of a pod.
+_VERSION_LABELS = ("labels.app.kubernetes.io/version", "labels.helm.sh/chart")
 
 
-def of(new: FilesRead, old: FilesRead) -> FilesRead:
+def of(new: FilesRead, old: FilesRead, settings: Settings) -> FilesRead:
     """Return the branch's files with the account of their changes in `unrendered`."""
-    account = _Account(new, old)
+    account = _Account(new, old, settings)
     found = [it for pair in _differing(new, old) if (it := account.unreviewed(*pair))]
     listed = {it.about for it in found}
     unchanged = (replace(it, change=Change.UNCHANGED) for it in new.unrendered)
@@ -47,6 +61,15 @@ def of(new: FilesRead, old: FilesRead) -> FilesRead:
 def changed_objects(new: FilesRead, old: FilesRead) -> set[Ref]:
     """Return the objects and files that differ between two sides."""
     return {(news or olds)[0].about for news, olds in _differing(new, old)}
+
+
+def changed_entries(new: FilesRead, old: FilesRead) -> list[FileEntry]:
+    """Return the entries of each side that the other side does not have in that place."""
+    found = []
+    for news, olds in _differing(new, old):
+        found += [it for it in news if it not in olds]
+        found += [it for it in olds if it not in news]
+    return found
 
 
 def mentioned(*sides: FilesRead) -> set[str]:
@@ -77,8 +100,11 @@ class _Account:
         planned: What the branch does to each object that pic plans.
     """
 
-    def __init__(self, new: FilesRead, old: FilesRead) -> None:
+    def __init__(self, new: FilesRead, old: FilesRead, settings: Settings) -> None:
         self._sides = new, old
+        self._gatekeepers = Gatekeepers(self._sides, settings)
+        self._configuration = Configuration(self._sides, self._gatekeepers)
+        self._can_render = any(map(_can_be_rendered, self._sides))
         self._copied = {*_copied_kinds(new), *_copied_kinds(old)}
         self._mentioned = mentioned(new, old)
         self._named_files = {*_named_files(new), *_named_files(old)}
@@ -99,11 +125,33 @@ class _Account:
         elif differing and not self._is_shown(first.about, differing):
             found = self._described(Unrendered(first.about, change), come, gone)
             if found:
-                return found
-        is_moved = news and olds and {it.place for it in news} != {it.place for it in olds}
-        if is_moved and any(it.chooses_by_path for it in self._sides):
+                return replace(found, cause=self._cause(differing))
+        if news and olds and self._move_matters(news, olds):
             return Unrendered(first.about, change, why=_MOVED)
         return None
+
+    def _move_matters(self, news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> bool:
+        """Say whether an object is now in a file that may be applied where the old one was not."""
+        if any(it.chooses_by_path for it in self._sides):
+            return {it.place for it in news} != {it.place for it in olds}
+        # Without any tool, a folder such as `archive` may be one that nobody applies.
+        is_source = any(map(_is_source, (*news, *olds)))
+        return is_source and set(map(_top_folder, news)) != set(map(_top_folder, olds))
+
+    def _cause(self, entries: Sequence[FileEntry]) -> str:
+        """Return why a change is not reviewed, unless that is for want of a tool's output."""
+        if any(map(self._is_of_gatekeeper, entries)):
+            return _OF_GATEKEEPER
+        if self._sides[0].is_rendered and producers.is_of_argo(part(entries[0].content)):
+            return OF_ARGO
+        return "" if self._can_render else _UNKNOWN
+
+    def _is_of_gatekeeper(self, entry: FileEntry) -> bool:
+        """Say whether an entry runs pic or a listed proxy, or is a ConfigMap that one reads."""
+        if entry.about.kind == CONFIG_MAP and self._gatekeepers.use(entry.about.name):
+            namespace = entry.about.namespace
+            return not namespace or self._gatekeepers.are_in(namespace)
+        return self._gatekeepers.has(entry)
 
     def _is_copied(self, kind: str) -> bool:
         return not self._copied.isdisjoint((kind, _ANY_KIND))
@@ -112,11 +160,19 @@ class _Account:
         if entry.role is EntryRole.FILE:
             is_input = PurePosixPath(entry.about.name).name in self._named_files
             return not is_input and irrelevant.is_file(entry.place or entry.about.name)
-        is_listed = entry.role is EntryRole.IGNORED or irrelevant.is_workload(part(entry.content))
-        return is_listed and not self._is_copied(entry.about.kind)
+        if self._is_copied(entry.about.kind) or self._is_of_gatekeeper(entry):
+            return False
+        if configuration.is_one(entry):
+            return self._configuration.is_harmless(entry)
+        return entry.role is EntryRole.IGNORED or irrelevant.is_workload(part(entry.content))
 
     def _is_shown(self, about: Ref, entries: Sequence[FileEntry]) -> bool:
         """Say whether both sides have all that follows from a changed object."""
+        # A command may print an Application's chart with other values than Argo CD would use.
+        if any(
+            self._is_of_gatekeeper(it) or producers.is_of_argo(part(it.content)) for it in entries
+        ):
+            return False
         after, before = (it[about] for it in self._producers)
         if not (after or before):
             # A tool's output is final, unless it feeds a release that is not rendered.
@@ -133,18 +189,21 @@ class _Account:
     def _described(
         self, found: Unrendered, come: Sequence[FileEntry], gone: Sequence[FileEntry]
     ) -> Unrendered | None:
-        """Return a change with the values that it is about; None if they are only images."""
+        """Return a change with the values that it is about; None if all of them are harmless."""
         if len(come) != 1 or len(gone) != 1:
             return found
         old, new, is_file = gone[0].content, come[0].content, come[0].role is EntryRole.FILE
         is_release = not is_file and producers.is_release(part(new))
-        if not (is_release or (is_file and part(old) and part(new))):
+        is_workload = self._gatekeepers.has(come[0])
+        if not (is_release or is_workload or (is_file and part(old) and part(new))):
             return found
         if is_file and PurePosixPath(found.about.name).name in KUSTOMIZATIONS:
             old, new = map(self._without_images, (old, new))
             return None if old == new else found
-        passes_images = not self._is_copied(found.about.kind)
-        keys = values.changed(old, new, passes_images=passes_images, is_file=is_file)
+        is_plain = not self._is_copied(found.about.kind)
+        keys = values.changed(old, new, passes_harmless=is_plain, all_values=not is_release)
+        if is_workload and is_plain:
+            keys = [it for it in keys if not it.endswith(_VERSION_LABELS)]
         if not keys:
             return None
         if is_release and all(map(values.is_version, keys)) and producers.has_chart(part(new)):
@@ -158,6 +217,29 @@ class _Account:
         if "replacements" in content or "vars" in content or self._is_copied("Deployment"):
             return content
         return {key: value for key, value in content.items() if key != "images"}
+
+
+def _can_be_rendered(files: FilesRead) -> bool:
+    """Say whether some files have a chart, a kustomization or a release."""
+    if files.chooses_by_path or files.transformers or files.is_rendered:
+        return True
+    if any(
+        producers.is_release(it.body) or producers.paths_read(it.body) for it in files.producers
+    ):
+        return True
+    return any(
+        it.role is EntryRole.FILE and _TO_RENDER.fullmatch(it.about.name) for it in files.entries
+    )
+
+
+def _is_source(entry: FileEntry) -> bool:
+    return entry.about.kind in SOURCE_KINDS or parse.lists_ports(entry.content)
+
+
+def _top_folder(entry: FileEntry) -> str:
+    """Return the first folder in the path of a file; an empty text if it is in none."""
+    folder, slash, _ = entry.place.partition("/")
+    return folder if slash else ""
 
 
 def _producers_by_name(files: FilesRead) -> dict[Ref, list[Producer]]:

@@ -65,7 +65,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     before = _aged(overlay.lay_over(empty, old), origins)
     after = overlay.lay_over(overlay.remove(before, old, new), new, old)
 
-    accounted = account.of(new_files, old_files)
+    accounted = account.of(new_files, old_files, settings)
     made = {it.about for it in (*new_files.producers, *old_files.producers)}
     unshown = [it for it in accounted.unrendered if it.about in made]
     files = replace(

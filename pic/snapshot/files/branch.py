@@ -220,7 +220,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     unfilled += [it for it in unfilled_old if is_nameless(it.body)]
     files, old_files = new.files or FilesRead(), old.files or FilesRead()
     if branch.base:
-        files = account.of(files, old_files)
+        files = account.of(files, old_files, settings)
     files = replace(
         _with_removed(files, removed.files or FilesRead()),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),

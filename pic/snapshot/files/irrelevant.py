@@ -4,7 +4,7 @@ import re
 from pathlib import PurePosixPath
 
 from pic.core.json_values import Raw
-from pic.snapshot.loose import group_of
+from pic.snapshot.loose import group_of, word
 
 _DOCUMENTATION = re.compile(
     r"(?i).*\.(md|mdx|rst|adoc|png|jpe?g|gif|svg|webp|ico|pdf)"
@@ -22,10 +22,20 @@ _WORKLOADS = frozenset(
     {
         *(("apps", it) for it in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
         *(("batch", it) for it in ("Job", "CronJob")),
-        *(("", it) for it in ("Pod", "ServiceAccount", "PersistentVolumeClaim")),
+        ("", "Pod"),
+    }
+)
+_FOR_WORKLOADS = frozenset(
+    {
+        *(("", it) for it in ("ServiceAccount", "PersistentVolumeClaim", "PersistentVolume")),
+        ("storage.k8s.io", "StorageClass"),
         ("autoscaling", "HorizontalPodAutoscaler"),
         ("policy", "PodDisruptionBudget"),
     }
+)
+_RESOURCES = re.compile(
+    r"(?s)(.*\.)?(resources|\w+Resources)"
+    r"(\.(requests|limits)(?P<amount>\.(cpu|memory|(ephemeral-)?storage|hugepages-\w+|.+/.+))?)?"
 )
 _IMAGE = re.compile(r"(?s)(.*\.)?(image|\w+Image)(\.(registry|repository|tag|digest))?")
 
@@ -41,9 +51,23 @@ def is_file(path: str) -> bool:
 
 def is_workload(body: Raw) -> bool:
     """Say whether an object runs pods, or only serves to run them."""
-    return (group_of(body), body.get("kind")) in _WORKLOADS
+    return runs_pods(body) or (group_of(body), word(body, "kind")) in _FOR_WORKLOADS
+
+
+def runs_pods(body: Raw) -> bool:
+    """Say whether an object is a Pod, or has the template of one."""
+    return (group_of(body), word(body, "kind")) in _WORKLOADS
 
 
 def is_image(key: str) -> bool:
     """Say whether a key of a chart's values, such as `app.image.tag`, chooses an image."""
     return bool(_IMAGE.fullmatch(key))
+
+
+def is_amount(key: str, *, is_empty: bool) -> bool:
+    """Say whether a key is a request or a limit, such as `app.resources.limits.memory`.
+
+    The maps above such a key count too while they are empty, as in `resources: {}`.
+    """
+    found = _RESOURCES.fullmatch(key)
+    return bool(found and (found["amount"] or is_empty))

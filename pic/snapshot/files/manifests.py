@@ -65,7 +65,8 @@ _OF_ORIGIN = (
     "helm.sh/chart",
     "app.kubernetes.io/version",
 )
-_NAMESPACED = (*_SECRETS, "HelmRelease")
+# A review needs the namespace of these too, although pic does not plan them.
+_NAMESPACED = (*_SECRETS, "HelmRelease", "ConfigMap", "Deployment", "DaemonSet", "StatefulSet")
 
 
 @frozen
@@ -340,6 +341,11 @@ def _entries(
     for file in files:
         place = places.of(file.where)[1]
         objects = [it for it in file.objects if group_of(it.body) != _OF_KUSTOMIZE]
+        if any(_has_encrypted_name(it.body) for it in objects):
+            yield places.file(file.where, file.digest)
+            objects = [it for it in objects if not _has_encrypted_name(it.body)]
+            if not objects:
+                continue
         for it in objects:
             yield FileEntry(
                 _name_of(it, options), place, _without_origin(it.body), _role(it, options, place)
@@ -350,6 +356,11 @@ def _entries(
         elif rest and not options.output_name:
             yield places.file(file.where, rest[0] if len(rest) == 1 else rest)
     yield from (places.file(*it) for it in filter_.others)
+
+
+def _has_encrypted_name(body: Raw) -> bool:
+    """Say whether SOPS has encrypted what names an object, so that only its file can name it."""
+    return "ENC[" in ref_of(body).title
 
 
 def _role(document: Document, options: FileOptions, place: str) -> EntryRole:

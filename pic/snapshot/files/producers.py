@@ -5,8 +5,10 @@ counts too if its spec describes an Ingress, as that of many operators does.
 """
 
 import hashlib
+import posixpath
 import re
 from collections.abc import Callable, Iterator, Mapping
+from itertools import takewhile
 from typing import NamedTuple
 
 from pic.core.frozen import frozen
@@ -17,6 +19,8 @@ from pic.snapshot.loose import group_of, maps_at, maps_in, name_of, part, texts_
 
 HELM, ARGO = "helm", "argo"
 _LONGEST_RELEASE = 53
+_EVERY_PATH = "."
+_VARYING = re.compile(r"[*?\[{$]")
 _ROUTING = re.compile(r"(?i)\b(ingress|httproute|gateway|service)(e?s)?$")
 _RELEASES = frozenset({"HelmRelease", "HelmChart", "Application", "OCIRepository"})
 _CLASS_KEYS = frozenset({"ingressClassName", "ingress_class_name"})
@@ -56,11 +60,14 @@ class ProducerKind:
         marks: Returns sets of marks. The files have the output if they have all marks of one set.
         folders: Returns the folders that it applies as they are, if it does nothing else.
         applies: Says whether an object of the kind can affect a host at all.
+        reads: Returns the files and folders of its repository that it may read; `.` for all.
+            Flux has none here, since its renderer follows what Flux would read.
     """
 
     marks: Callable[[Raw], _Marks] = lambda _: ()
     folders: Callable[[Raw], tuple[str, ...]] = lambda _: ()
     applies: Callable[[Raw], bool] = lambda _: True
+    reads: Callable[[Raw], tuple[str, ...]] = lambda _: ()
 
 
 def _own_mark(body: Raw) -> Mark:
@@ -121,6 +128,34 @@ def _argo_folders(body: Raw) -> tuple[str, ...]:
     return tuple(word(it, "path") for it in sources) if is_plain else ()
 
 
+def _argo_paths(body: Raw) -> tuple[str, ...]:
+    """Return what an Application or an ApplicationSet may read, from the top of its repository."""
+    # A plugin may read any file. A generator may have a template of its own, or a patch for it.
+    sources = [it for holder in maps_in(body) for it in _argo_sources({"spec": holder})]
+    if any("plugin" in it for it in sources) or "source" in word(body, "spec", "templatePatch"):
+        return (_EVERY_PATH,)
+    paths = []
+    for source in sources:
+        folder, helm = word(source, "path"), part(source, "helm")
+        if "chart" not in source and ("path" in source or "ref" not in source):
+            paths.append(folder)
+        files = [*texts_in(helm.get("valueFiles")), *texts_in(helm.get("fileParameters"))]
+        for file in files:
+            # `$values/a.yaml` and `/a.yaml` begin at the top of a repository.
+            from_top = re.sub(r"^(\$[\w-]+)?/", "", file)
+            paths.append(from_top if from_top != file else posixpath.join(folder, file))
+    for generator in maps_in(part(body, "spec").get("generators")):
+        listed = (*maps_at(generator, "directories"), *maps_at(generator, "files"))
+        paths += [word(it, "path") for it in listed]
+    return tuple(map(_fixed_start, paths))
+
+
+def _fixed_start(pattern: str) -> str:
+    """Return the folders of a path before its first wildcard or variable: `apps` of `apps/*/x`."""
+    steps = takewhile(lambda it: not _VARYING.search(it), pattern.strip("/").split("/"))
+    return posixpath.normpath("/".join(steps))
+
+
 def _describes_ingress(value: object) -> bool:
     """Say whether some values have annotations of pic, settings for an Ingress, or a whole one."""
     if embedded.has_annotation(value):
@@ -153,6 +188,7 @@ def _mutates(body: Raw) -> bool:
 
 
 _OPAQUE = ProducerKind()
+_FROM_GIT = ProducerKind(reads=lambda _: (_EVERY_PATH,))
 _WRAPPER = ProducerKind(applies=_names_routing)
 _OF_OPERATOR = ProducerKind(applies=_asks_for_ingress)
 # By API group, and by kinds with spaces between them.
@@ -164,16 +200,16 @@ _ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
     },
     "fluxcd.controlplane.io": {"ResourceSet FluxInstance": _OPAQUE},
     "argoproj.io": {
-        "Application": ProducerKind(_argo_releases, _argo_folders),
-        "ApplicationSet": _OPAQUE,
+        "Application": ProducerKind(_argo_releases, _argo_folders, reads=_argo_paths),
+        "ApplicationSet": ProducerKind(reads=_argo_paths),
     },
     "helm.cattle.io": {"HelmChart": ProducerKind(_k3s_release), "HelmChartConfig": _OPAQUE},
     "helm.k0sproject.io": {"Chart": _OPAQUE},
-    "fleet.cattle.io": {"GitRepo Bundle HelmOp": _OPAQUE},
-    "kappctrl.k14s.io": {"App": _OPAQUE},
+    "fleet.cattle.io": {"GitRepo": _FROM_GIT, "Bundle HelmOp": _OPAQUE},
+    "kappctrl.k14s.io": {"App": _FROM_GIT},
     "packaging.carvel.dev": {"PackageInstall": _OPAQUE},
     "config.projectsveltos.io": {"ClusterProfile Profile": _OPAQUE},
-    "configsync.gke.io": {"RootSync RepoSync": _OPAQUE},
+    "configsync.gke.io": {"RootSync RepoSync": _FROM_GIT},
     "core.oam.dev": {"Application": _OPAQUE},
     "helm.crossplane.io": {"Release": _OPAQUE},
     "helm.m.crossplane.io": {"Release": _OPAQUE},
@@ -207,6 +243,17 @@ def row_of(body: Raw) -> ProducerKind | None:
     is_harmless = f".{group}".endswith(_HARMLESS) or kind.endswith(_HARMLESS_KINDS)
     row = _BY_KIND.get((group, kind), _OF_OPERATOR if "." in group and not is_harmless else None)
     return row if row and row.applies(body) else None
+
+
+def paths_read(body: Raw) -> tuple[str, ...]:
+    """Return the value of `ProducerKind.reads` for an object."""
+    row = row_of(body)
+    return row.reads(body) if row else ()
+
+
+def is_of_argo(body: Raw) -> bool:
+    """Say whether an object is an Application or an ApplicationSet of Argo CD."""
+    return group_of(body) == "argoproj.io" and word(body, "kind").startswith("Application")
 
 
 def is_release(body: Raw) -> bool:

@@ -6,7 +6,7 @@ The command may change its files, and a renderer of Flux needs a git repository 
 import base64
 import re
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,16 +15,22 @@ from pic.core.json_values import text
 from pic.model.files import FilesRead, OutputVisibility, Unrendered
 from pic.model.names import ASKING_KINDS
 from pic.model.notices import Ref
+from pic.settings.parse import Settings
 from pic.snapshot.files import account, git, rendering
 from pic.snapshot.files.layout import OF_FLUX
 from pic.snapshot.files.manifest_files import LIMITS
 from pic.snapshot.files.manifests import FileOptions
+from pic.snapshot.files.producers import is_of_argo
 from pic.snapshot.files.rendering import ToolResult
 from pic.snapshot.files.sides import Sides
+from pic.snapshot.files.vouching import Vouching
 from pic.snapshot.loose import group_of, part, texts_in
 
 FLAG = "--render-command"
 _PASSED_OVER = f"the branch changes it, and the output of {FLAG} does not show it"
+_MAY_BE_SKIPPED = (
+    f"nothing in the output of {FLAG} shows that the command has read it, as your GitOps tool may"
+)
 # What flate writes for a value that SOPS has encrypted.
 _PLACEHOLDER = re.compile(rb"\.\.PLACEHOLDER_([\w-]+)\.\.", re.IGNORECASE)
 # Shorter texts are also the words of any message.
@@ -110,23 +116,48 @@ def without_output(rendered: FilesRead) -> str:
 
 
 def unshown(
-    rendered: FilesRead, rendered_base: FilesRead, new: FilesRead, old: FilesRead
+    outputs: tuple[FilesRead, FilesRead], files: tuple[FilesRead, FilesRead], settings: Settings
 ) -> list[Unrendered]:
-    """Return the changes of the files behind an output, `new` and `old`, that it does not show.
+    """Return the changes of some files that their output does not show.
 
-    Of an incomplete output, those are all that have left it as it was. Otherwise they are only the
-    objects that the command has passed over.
+    Of an incomplete output, those are all that have left it as it was. Otherwise they are the
+    objects that the command has passed over, Argo CD's Applications, and the files that those may
+    read. Each pair has the branch, and then the base.
     """
-    sources = account.of(new, old)
+    rendered, rendered_base = outputs
+    new, old = files
+    sources = account.of(new, old, settings)
     planned = (Unrendered(about, change) for about, change in sources.changed.items())
-    changes = [*sources.unreviewed, *planned]
+    listed = {it.about for it in rendered.unreviewed}
+    changes = [it for it in (*sources.unreviewed, *planned) if it.about not in listed]
     if rendered.render_failure:
         shown = account.changed_objects(rendered, rendered_base)
         shown |= {replace(it, namespace="") for it in shown}
         return [it for it in changes if it.about not in shown]
-    printed = {it.about for it in (*rendered.entries, *rendered_base.entries)}
-    makers = {it.about.kind for it in (*new.producers, *old.producers)} | {*ASKING_KINDS}
-    inputs = set(texts_in([it.body for it in (*rendered.producers, *rendered_base.producers)]))
+    passed_over = _passed_over(changes, outputs, files)
+    vouching = Vouching(files, outputs)
+    of_argo = {it.about for side in files for it in side.producers if is_of_argo(it.body)}
+    found = []
+    for change in changes:
+        about = change.about
+        if about in passed_over:
+            found.append(replace(change, why=_PASSED_OVER))
+        elif about in of_argo:
+            found.append(replace(change, cause=account.OF_ARGO))
+        elif vouching.doubts(about):
+            found.append(replace(change, cause=_MAY_BE_SKIPPED))
+    return found
+
+
+def _passed_over(
+    changes: Iterable[Unrendered],
+    outputs: tuple[FilesRead, FilesRead],
+    files: tuple[FilesRead, FilesRead],
+) -> set[Ref]:
+    """Return the changed objects that can make a host, and of which the output has no trace."""
+    printed = {it.about for side in outputs for it in side.entries}
+    makers = {it.about.kind for side in files for it in side.producers} | {*ASKING_KINDS}
+    inputs = set(texts_in([it.body for side in outputs for it in side.producers]))
 
     def is_passed_over(about: Ref) -> bool:
         if about.kind == "Secret":  # no renderer can decrypt it
@@ -137,5 +168,5 @@ def unshown(
         kinds = (it for it in printed if it.kind == about.kind or about.kind not in ASKING_KINDS)
         return not any(f"-{about.name}-" in f"-{it.name}-" for it in kinds)
 
-    unprinted = (it for it in changes if it.about not in printed or it.about.kind == "Secret")
-    return [replace(it, why=_PASSED_OVER) for it in unprinted if is_passed_over(it.about)]
+    unprinted = (it.about for it in changes if it.about not in printed or it.about.kind == "Secret")
+    return set(filter(is_passed_over, unprinted))

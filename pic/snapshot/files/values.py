@@ -21,14 +21,17 @@ _ROUTING = re.compile(
 )
 
 
-def changed(old: object, new: object, *, passes_images: bool, is_file: bool = False) -> list[str]:
+def changed(
+    old: object, new: object, *, passes_harmless: bool, all_values: bool = False
+) -> list[str]:
     """Return the keys that differ, such as `spec.values.route.hostnames.0`.
 
     Args:
         old: An object, or the content of a file.
         new: The same on the branch.
-        passes_images: Whether to leave out the image fields of the values that both sides have.
-        is_file: Whether all keys are values. In an object, only those of a few fields are.
+        passes_harmless: Whether to leave out the values that are requests or limits, and the
+            image fields that both sides have.
+        all_values: Whether all keys are values. In a release, only those of a few fields are.
     """
     before, after = _leaves(old), _leaves(new)
     keys = []
@@ -36,10 +39,20 @@ def changed(old: object, new: object, *, passes_images: bool, is_file: bool = Fa
         if before.get(path) == after.get(path):
             continue
         key = ".".join(path)
-        is_value = path in before and path in after and (is_file or _HOLDER.match(key))
-        if not (passes_images and is_value and irrelevant.is_image(key)) or is_routing(key):
+        leaves = [side[path] for side in (before, after) if path in side]
+        is_value = all_values or _HOLDER.match(key)
+        if not (passes_harmless and is_value and _is_harmless(key, leaves)):
             keys.append(key)
     return keys
+
+
+def _is_harmless(key: str, leaves: Sequence[str]) -> bool:
+    """Say whether a key cannot affect a host. `leaves` has its value on each side that has it."""
+    if is_routing(key):
+        return False
+    if irrelevant.is_image(key):
+        return len(leaves) == 2
+    return irrelevant.is_amount(key, is_empty=set(leaves) <= {repr({}), repr(None)})
 
 
 def in_words(keys: Sequence[str]) -> tuple[str, ...]:

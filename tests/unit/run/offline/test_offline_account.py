@@ -129,7 +129,7 @@ def test_a_new_image_passes_and_a_dropped_login_comes_first(repo, wrapped):
     repo.write("deploy/notes.yaml", wrapped(values(SSO, tag="2")))
     assert repo.diff(GATE).out.endswith("No changes.\n")
 
-    repo.write("deploy/a.yaml", thing("v1", "ConfigMap", "apps/a"))
+    repo.write("deploy/a.yaml", thing("example.com/v1", "Backup", "apps/a"))
     repo.write("deploy/notes.yaml", wrapped({**values(tag="2"), "a": "hunter2"}))
 
     first, _ = repo.report()["unrendered"]

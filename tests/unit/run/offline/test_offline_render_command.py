@@ -159,3 +159,23 @@ def test_a_secret_variable_gets_a_value(repo, written, flags, host):
 
 def test_an_abbreviation_of_render_keeps_its_meaning(repo):
     assert "exclude each other" in repo.error("--rend=kustomize", render())
+
+
+@pytest.mark.parametrize(("output", "line"), [("text", 0), ("markdown", 1), ("json", 1)])
+def test_a_failure_is_the_first_line_among_many_changes(repo, output, line):
+    for number in range(20):
+        repo.write(f"deploy/other/{number}.yaml", "broken: true")
+    command = render(
+        "cat deploy/admin.yaml; [ ! -e deploy/other ] && echo --- && cat deploy/blog.yaml"
+    )
+
+    report = repo.diff(command, f"--output={output}").out
+
+    assert "failed" in report.splitlines()[line]
+    assert "exit code 1" in report
+
+
+def test_a_failure_is_the_first_thing_on_the_page(repo):
+    page = repo.diff(render(f"{CAT}; exit 1"), "--output=html").out
+
+    assert page.index("exit code 1") < page.index("<h1>")

@@ -113,7 +113,6 @@ SOLVER = {"solvers": [{"http01": {"ingress": {"ingressClassName": "nginx"}}}]}
         thing("cilium.io/v2", "CiliumNetworkPolicy", "apps/a", {"ingress": [{}]}),
         thing("cert-manager.io/v1", "Issuer", "apps/a", SOLVER),
         thing("app.k8s.io/v1beta1", "Application", "apps/a", {}),
-        {**thing("v1", "ConfigMap", "apps/a"), "data": {"colour": "red"}},
         {"extends": ["config:base"]},
     ],
 )

@@ -1,0 +1,123 @@
+"""Finds the workloads that run pic or a listed proxy, and their namespaces. No I/O.
+
+Their arguments and their configuration decide what is exposed, and a review cannot judge those.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from fnmatch import fnmatchcase
+
+from pic.core.json_values import Raw
+from pic.model.files import FileEntry, FilesRead
+from pic.model.names import SERVICE
+from pic.settings.fields import GatewayTarget
+from pic.settings.kinds import register_namespace
+from pic.settings.other_sources import PROJECT
+from pic.settings.parse import Settings
+from pic.snapshot.files import irrelevant, settings_file
+from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
+
+_NAME_LABEL = "app.kubernetes.io/name"
+# The names of pic's own manifests. A patch of one has no image.
+_OF_PIC = re.compile(rf"{PROJECT}(-(watch|up))?")
+_STARTS_PIC = re.compile(rf"(^|[\s/]){PROJECT}(\.cli\b|\s+(watch|up)\b)")
+# A plain `nginx` is left out, since it mostly serves an application's files.
+_PROXY_IMAGE = re.compile(
+    r"traefik|envoy|ingress|gateway|haproxy|kong|contour|cilium|istio|apisix|skipper"
+)
+
+
+class Gatekeepers:
+    """The workloads of both sides of a review that run pic or a listed proxy."""
+
+    def __init__(self, sides: Sequence[FilesRead], settings: Settings) -> None:
+        gateways = [it for it in settings.gateways if it.target is GatewayTarget.GATEWAY]
+        self._has_gateways = bool(gateways)
+        self._services = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
+        entries = [entry for side in sides for entry in side.entries]
+        self._selectors = [
+            part(it.content, "spec", "selector")
+            for it in entries
+            if it.about.kind == SERVICE and (it.about.namespace, it.about.name) in self._services
+        ]
+        workloads = [it for it in entries if self.has(it)]
+        self._named = {
+            re.split("[/=]", it)[-1] for it in texts_in([it.content for it in workloads])
+        }
+
+        namespaces = {PROJECT, register_namespace(settings)}
+        namespaces.update(it.about.namespace for it in workloads)
+        namespaces.update(namespace for namespace, _ in self._services)
+        for gateway in gateways:
+            namespaces.update(it.rpartition("/")[0] for it in (gateway.gateway, gateway.service))
+        for side in sides:
+            namespaces.update(_namespaces_of_release(side))
+        self._namespaces = set(filter(None, namespaces))
+
+    def has(self, entry: FileEntry) -> bool:
+        """Say whether an entry is a workload that runs pic or a listed proxy."""
+        body = part(entry.content)
+        if not irrelevant.runs_pods(body):
+            return False
+        return _runs_pic(body) or self._runs_proxy(entry, body)
+
+    def use(self, name: str) -> bool:
+        """Say whether one of them names an object, such as the ConfigMap that it mounts."""
+        return name in self._named
+
+    def are_in(self, namespace: str) -> bool:
+        """Say whether a namespace is that of pic or of a listed proxy."""
+        # `pic:gateways` may have a pattern for a namespace.
+        return any(fnmatchcase(namespace, it) for it in self._namespaces)
+
+    def _runs_proxy(self, entry: FileEntry, body: Raw) -> bool:
+        has_image = any(map(_PROXY_IMAGE.search, _images(body)))
+        # The controller of a Gateway may run in any namespace.
+        if has_image and self._has_gateways:
+            return True
+        about = entry.about
+        beside = [name for namespace, name in self._services if about.namespace in ("", namespace)]
+        if not beside:
+            return False
+        labels = [part(it, "labels") for it in maps_in(body)]
+        is_selected = any(
+            selector and selector.items() <= it.items()
+            for selector in self._selectors
+            for it in labels
+        )
+        return has_image or is_selected or about.name in beside
+
+
+def _runs_pic(body: Raw) -> bool:
+    if _OF_PIC.fullmatch(word(body, "metadata", "name")):
+        return True
+    if any(it.rpartition("/")[2] == PROJECT for it in _images(body)):
+        return True
+    if any(it.get(_NAME_LABEL) == PROJECT for it in maps_in(body)):
+        return True
+    return any(_STARTS_PIC.search(_command_line(it)) for it in _containers(body))
+
+
+def _containers(body: Raw) -> Iterator[Raw]:
+    for holder in maps_in(body):
+        yield from maps_at(holder, "containers")
+        yield from maps_at(holder, "initContainers")
+
+
+def _images(body: Raw) -> Iterator[str]:
+    """Yield the image of each container, without its tag and its digest."""
+    for container in _containers(body):
+        yield re.sub(r"(:[^/@]*)?(@.*)?$", "", word(container, "image"), count=1)
+
+
+def _command_line(container: Raw) -> str:
+    lists = (container.get(key) for key in ("command", "args"))
+    return " ".join(str(it) for words in lists if isinstance(words, list) for it in words)
+
+
+def _namespaces_of_release(files: FilesRead) -> Iterator[str]:
+    """Yield the namespaces that a release of pic's chart names."""
+    for body in (it.body for it in files.producers if settings_file.installs_pic(it.body)):
+        target = word(body, "spec", "targetNamespace")
+        yield target or word(body, "spec", "destination", "namespace")
+        yield word(body, "metadata", "namespace")

@@ -1,0 +1,153 @@
+"""Says for which changed files the output of `--render-command` vouches. No I/O.
+
+A command may succeed and still skip a file that Argo CD reads, such as one of `valueFiles`. pic
+cannot see what the command has read. So it believes that only if the output has changed for the
+file's own chart or kustomization, which this module calls its *package*.
+"""
+
+import posixpath
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import PurePosixPath
+
+from pic.core.json_values import Raw
+from pic.model.files import EntryRole, FileEntry, FilesRead
+from pic.model.notices import Ref
+from pic.snapshot.files import account, producers
+from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
+from pic.snapshot.loose import maps_at, part, texts_in, word
+
+_DEFINITIONS = (CHART, *KUSTOMIZATIONS)
+# What Helm reads of a chart without being told to.
+_READ_BY_HELM = (CHART, "Chart.lock", "values.yaml", "templates", "charts", "crds")
+_RELEASE_LABELS = ("app.kubernetes.io/instance", "release")
+
+
+class Vouching:
+    """Compares the changes of the files with the changes of the output."""
+
+    def __init__(self, sources: Sequence[FilesRead], outputs: Sequence[FilesRead]) -> None:
+        """Both arguments have the branch, and then the base."""
+        self._entries = [entry for side in sources for entry in side.entries]
+        self._definitions: dict[PurePosixPath, list[FileEntry]] = {}
+        for entry in self._entries:
+            path = PurePosixPath(entry.place)
+            if entry.role is EntryRole.FILE and path.name in _DEFINITIONS:
+                self._definitions.setdefault(path.parent, []).append(entry)
+        readers = [it.body for side in (*sources, *outputs) for it in side.producers]
+        self._read = self._with_included(
+            {PurePosixPath(path) for body in readers for path in producers.paths_read(body)}
+        )
+        self._changed_files = account.changed_entries(*sources)
+        # Many charts make up a new password in each run.
+        changed_output = account.changed_entries(*outputs)
+        self._changed_output = [it for it in changed_output if it.about.kind != "Secret"]
+        self._vouched = self._packages_with_new_output()
+
+    def doubts(self, about: Ref) -> bool:
+        """Say whether Argo CD or its like may read a change that the output need not show."""
+        entries = [it for it in self._changed_files if it.about == about]
+        return any(self._may_be_read(it) and not self._is_vouched(it) for it in entries)
+
+    def _may_be_read(self, entry: FileEntry) -> bool:
+        path = PurePosixPath(entry.place)
+        # A file that a flag names has no known place, and Jsonnet can import from any.
+        if not entry.place or path.suffix.endswith("sonnet"):
+            return bool(self._read)
+        return any(_may_contain(it, path) for it in self._read)
+
+    def _with_included(self, paths: set[PurePosixPath]) -> set[PurePosixPath]:
+        """Return some paths, and those that the packages in them take from other folders."""
+        waiting = set(self._definitions)
+        while reached := {it for it in waiting if any(_may_contain(path, it) for path in paths)}:
+            waiting -= reached
+            paths = paths.union(*map(self._named_paths, reached))
+        return paths
+
+    def _named_paths(self, package: PurePosixPath) -> set[PurePosixPath]:
+        """Return each text in the definition of a package, taken as a path."""
+        texts = texts_in([it.content for it in self._definitions[package]])
+        # A dependency of a chart is `file://PATH`, and a generator also takes `KEY=PATH`.
+        relative = (it.removeprefix("file://").rpartition("=")[2] for it in texts)
+        return {PurePosixPath(posixpath.normpath(package / it)) for it in relative if it}
+
+    def _package_of(self, entry: FileEntry) -> PurePosixPath | None:
+        """Return the nearest folder above a file that is a chart or a kustomization."""
+        folders = PurePosixPath(entry.place).parents
+        return next((it for it in folders if it in self._definitions), None)
+
+    def _is_vouched(self, entry: FileEntry) -> bool:
+        if entry.role is not EntryRole.FILE and self._is_printed_anew(entry):
+            return True
+        package = self._package_of(entry)
+        if package is None or package not in self._vouched:
+            return False
+        path = PurePosixPath(entry.place)
+        if any(PurePosixPath(it.place).name == CHART for it in self._definitions[package]):
+            is_always_read = path.relative_to(package).parts[0] in _READ_BY_HELM
+        else:
+            is_always_read = path.name in KUSTOMIZATIONS or path in self._named_paths(package)
+        # For a further file, such as `values-prod.yaml`, no other change may explain the output.
+        changed = {it.place for it in self._changed_files if self._package_of(it) == package}
+        return is_always_read or len(changed) == 1
+
+    def _is_printed_anew(self, entry: FileEntry) -> bool:
+        """Say whether an object differs in the output too, and only one file has changed it."""
+        namesakes = {it.place for it in self._changed_files if _may_be_same(it.about, entry.about)}
+        is_printed = any(_may_be_same(it.about, entry.about) for it in self._changed_output)
+        return is_printed and len(namesakes) == 1
+
+    def _packages_with_new_output(self) -> set[PurePosixPath]:
+        """Return the changed packages that have a changed object which no other can have made."""
+        packages = {it for it in map(self._package_of, self._changed_files) if it is not None}
+        marks = {it: (set(self._names_of(it)), self._objects_of(it)) for it in packages}
+        found = set()
+        for output in self._changed_output:
+            makers = [it for it in packages if _may_have_made(*marks[it], output)]
+            if len(makers) == 1:
+                found.add(makers[0])
+        return found
+
+    def _names_of(self, package: PurePosixPath) -> Iterator[str]:
+        """Yield the names that a release of a package may have."""
+        yield package.name
+        for definition in (part(it.content) for it in self._definitions[package]):
+            yield word(definition, "name")
+            for chart in maps_at(definition, "helmCharts"):
+                yield word(chart, "releaseName") or word(chart, "name")
+
+    def _objects_of(self, package: PurePosixPath) -> set[tuple[str, str]]:
+        """Return the kind and the name of each object in a package, or in what it includes."""
+        included = {package, *self._named_paths(package)}
+        return {
+            (it.about.kind, it.about.name)
+            for it in self._entries
+            if it.role is not EntryRole.FILE
+            and (self._package_of(it) in included or PurePosixPath(it.place) in included)
+        }
+
+
+def _may_have_made(
+    names: Collection[str], objects: Collection[tuple[str, str]], output: FileEntry
+) -> bool:
+    """Say whether a printed object has a name of a package, or of one of its objects."""
+    about = output.about
+    if (about.kind, about.name) in objects:
+        return True
+    labels: Raw = part(output.content, "metadata", "labels")
+    release = next(filter(None, (word(labels, it) for it in _RELEASE_LABELS)), about.name)
+    return bool(release) and release in names
+
+
+def _may_be_same(one: Ref, other: Ref) -> bool:
+    """Say whether two names may be those of one object, since a tool can add a namespace."""
+    namespaces = {one.namespace, other.namespace} - {""}
+    return (one.kind, one.name) == (other.kind, other.name) and len(namespaces) <= 1
+
+
+def _may_contain(folder: PurePosixPath, path: PurePosixPath) -> bool:
+    """Say whether a path may be in a folder, or be that. The two may begin at different depths."""
+    if not folder.parts:
+        return True
+    inner = f"/{path.as_posix()}/"
+    ends = ("/".join(folder.parts[start:]) for start in range(len(folder.parts)))
+    return f"/{folder.as_posix()}/" in inner or any(inner.startswith(f"/{it}/") for it in ends)
