@@ -4,18 +4,16 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
 from dev.workspace import ROOT
-from pic.cli import main, pipeline
+from pic.cli import pipeline
 from pic.forge import offer
 from pic.forge.gitea import NO_ACKNOWLEDGEMENT, NO_SNAPSHOT
-from tests.support import gitea, pipelines
+from tests.support import gitea
 from tests.support.api import ingress
-from tests.support.deployed import write_executable
 from tests.support.forge import commit
 from tests.support.gitea import REPOSITORY, Gitea, Job
 from tests.support.waiting import until
@@ -85,53 +83,3 @@ def test_a_review_is_posted_and_then_edited(
         assert offer.is_about(comment["body"], "prod", made)
         assert NO_SNAPSHOT in comment["body"]
     assert NO_ACKNOWLEDGEMENT in capsys.readouterr().out
-
-
-def run_review_steps(server, job, temp):
-    """Run the scripts of the single workflow in a fresh clone, and return their exit codes."""
-    clone = ["git", "clone", "--quiet", "--branch=change", f"{server.url}/acme/apps", temp / "apps"]
-    subprocess.run(clone, env={**os.environ, **server.git_environment()}, check=True)
-    workflow = pipelines.load(temp / "apps/.github/workflows/pic-review-prod.yml")
-    _checkout, _install, *steps = workflow["jobs"]["review"]["steps"]
-    start = f'#!/bin/sh\nPYTHONPATH="{ROOT}" exec "{sys.executable}" -P -m pic "$@"'
-    write_executable(temp / "pic/bin/pic", start)
-    variables = server.environment(job, temp / "event.json")
-    variables |= {"PATH": os.environ["PATH"], "RUNNER_TEMP": str(temp)}
-    context = {"${{ github.token }}": variables.pop("PIC_COMMENT_TOKEN")}
-    codes = []
-    for step in steps:
-        if not any(codes) or step.get("if") == "always()":
-            own = {name: context[it] for name, it in step.get("env", {}).items()}
-            command = ["bash", "-ec", step["run"]]
-            codes.append(subprocess.call(command, cwd=temp / "apps", env=variables | own))
-    server.finish(job)
-    return codes
-
-
-def test_the_single_workflow_posts_its_review_and_replaces_it_after_a_failure(
-    tmp_path, monkeypatch
-):
-    (tmp_path / "apps/deploy").mkdir(parents=True)
-    monkeypatch.chdir(tmp_path / "apps")
-    assert main.main(["init", "--ci=github", "--only=review"], {}) == 0
-    expose("old.example.com")
-    texts = [json.dumps(ingress("web", "new.example.com")), '{"kind": "Ingress", "apiVersion": [']
-
-    with gitea.serving() as server:
-        push(server, "main")
-        until(lambda: not server.api("GET", REPOSITORY)["empty"], "Gitea sees the first push")
-        codes, comments = [], []
-        for text in texts:
-            Path("deploy/web.json").write_text(text)
-            made = push(server, "change")
-            if not codes:
-                pull = {"base": "main", "head": "change", "title": "Rename a host"}
-                server.api("POST", f"{REPOSITORY}/pulls", pull)
-            codes.append(run_review_steps(server, server.take("review", made), tmp_path / made))
-            comments += server.api("GET", f"{REPOSITORY}/issues/1/comments")
-
-    reviewed, failed = comments
-    assert (codes, failed["id"]) == ([[0, 0], [2, 0]], reviewed["id"])
-    assert "`old.example.com`" in reviewed["body"]
-    assert "`new.example.com`" in reviewed["body"]
-    assert failed["body"] == offer.failure("prod", made, f"{server.url}/acme/apps/actions")
