@@ -95,6 +95,14 @@ runs:
       if: ${{ inputs.verb == 'up' || inputs.verb == 'preview' || inputs.verb == 'drift' }}
       with:
         pulumi-version: 3.274.1
+    - name: Install Pulumi's Kubernetes plugin
+      if: ${{ inputs.verb == 'up' || inputs.verb == 'preview' || inputs.verb == 'drift' }}
+      shell: bash
+      env:
+        FOLDER: ${{ steps.prepare.outputs.folder }}
+      run: |
+        version=$("$FOLDER/venv/bin/python" -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
+        pulumi plugin install resource kubernetes "$version" --exact
     - name: Run pic
       shell: bash
       env:
@@ -118,6 +126,8 @@ runs:
         PASSPHRASE: ${{ inputs.passphrase }}
       run: |
         umask 077
+        # The engine gets a temporary copy of the kubeconfig. The records of runs must outlast the job.
+        export PIC_RUNTIME_DIR="${PIC_RUNTIME_DIR:-${TMPDIR:-/tmp}}" TMPDIR="$FOLDER"
         if [ -n "$KUBECONFIG_DATA" ]; then
           export KUBECONFIG="$FOLDER/kubeconfig"
           printf '%s\n' "$KUBECONFIG_DATA" > "$KUBECONFIG"
@@ -132,7 +142,7 @@ runs:
       shell: bash
       env:
         FOLDER: ${{ steps.prepare.outputs.folder }}
-      run: rm -f "$FOLDER/kubeconfig"
+      run: rm -rf "$FOLDER/kubeconfig" "$FOLDER"/pic-kubeconfig-*
     # Also after a refusal: the report says what the guard refused.
     - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       if: ${{ !cancelled() && steps.prepare.outputs.folder && (inputs.verb != 'diff' || inputs.comment == 'true') }}

@@ -89,6 +89,11 @@ spec:
       fi
     - if [ "${PIC_CACHE:-}" = true ]; then export PIP_CACHE_DIR="$PWD/.pic-cache"; fi
     - sh "$folder/pic/deploy/ci/install.sh" "$folder/venv"
+    - |
+      if [ "$PIC_INPUT_VERB" = up ] || [ "$PIC_INPUT_VERB" = drift ]; then
+        version=$("$folder/venv/bin/python" -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
+        pulumi plugin install resource kubernetes "$version" --exact
+      fi
     - '"$folder/venv/bin/python" -I "$folder/pic/deploy/ci/job.py"'
 
 .pic-engine-$[[ inputs.stack ]]:

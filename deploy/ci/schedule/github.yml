@@ -26,6 +26,10 @@ jobs:
           grep -i '^[^#]*pangolin.ingress.controller' requirements.txt | .venv/bin/python -m pip install -q --no-deps -r /dev/stdin
           .venv/bin/python -m pip install -q --no-compile --require-hashes -r __FILES__/requirements.txt
           .venv/bin/python -m pip install -q --no-deps --require-hashes -r __FILES__/deploy/backends.txt
+      - name: Install Pulumi's Kubernetes plugin
+        run: |
+          version=$(.venv/bin/python -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
+          pulumi plugin install resource kubernetes "$version" --exact
       - run: exec .venv/bin/python -m pic.cli.schedule __FLAGS__
         env:
           PIC_ACKNOWLEDGE: ${{ inputs.acknowledge }}

@@ -20,6 +20,8 @@ pic-up-__NAME__:
     - grep -i '^[^#]*pangolin.ingress.controller' requirements.txt | .venv/bin/python -m pip install -q --no-deps -r /dev/stdin
     - .venv/bin/python -m pip install -q --no-compile --require-hashes -r __FILES__/requirements.txt
     - .venv/bin/python -m pip install -q --no-deps --require-hashes -r __FILES__/deploy/backends.txt
+    - version=$(.venv/bin/python -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
+    - pulumi plugin install resource kubernetes "$version" --exact
     - .venv/bin/python -m pic.cli.schedule __FLAGS__
   artifacts: # The page of the pipeline lists each refused host as a failed test.
     when: always
