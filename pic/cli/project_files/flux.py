@@ -73,20 +73,33 @@ def _kustomizations(root: Path) -> Iterator[_Kustomization]:
 
 def with_flate(workflow: str, forge: str, folder: str) -> str:
     """Return the text of a review's workflow with the download of flate, and the flag for it."""
-    place = "$RUNNER_TEMP" if forge == "github" else "$venv"
-    download = f'curl -fsSL {_ARCHIVE} | tar -xz -C "{place}" flate'
+    if forge == "gitlab":
+        place, removal = "$venv", "    - rm -f comment.md\n"
+        script = "".join(f"    - {line}\n" for line in _download(place))
+        workflow = workflow.replace(removal, removal + script)
+    else:
+        place, review = "$RUNNER_TEMP", "      - run: >\n"
+        script = "".join(f"          {line}\n" for line in _download(place))
+        workflow = workflow.replace(review, f"      - run: |\n{script}{review}", 1)
     command = (
         f"{place}/flate build all --path {folder} --restrict-egress --allow-missing-secrets"
         f" --api-versions {_API_VERSIONS}"
     )
-    if forge == "github":
-        workflow = workflow.replace(
-            "      - run: >\n", f"      - run: {download}\n      - run: >\n", 1
-        )
-    else:
-        workflow = workflow.replace(
-            "    - rm -f comment.md\n", f"    - rm -f comment.md\n    - {download}\n"
-        )
     return re.sub(
         r"(?m)^( +)(?=--manifests )", rf'\1--render-command "{command}"\n\1', workflow, count=1
     )
+
+
+def _download(place: str) -> list[str]:
+    """Return the commands that unpack flate, if its archive has the digest of the release.
+
+    The digest has a line of its own, so that a user can put a fixed one there.
+    """
+    archive = f"{place}/flate.tar.gz"
+    return [
+        f"url={_ARCHIVE}",
+        'digest=$(curl -fsSL "$url.sha256")',
+        f'curl -fsSL -o "{archive}" "$url"',
+        f'echo "${{digest%% *}}  {archive}" | sha256sum -c',
+        f'tar -xzf "{archive}" -C "{place}" flate',
+    ]
