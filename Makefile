@@ -19,7 +19,7 @@ COVERAGE = --cov --cov-report=term
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 # Runs the tests that need only Python, once -m has left out HEAVY.
 PYTHON_TESTS := $(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal \
-  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed)
+  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed tests/runners)
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/unit/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors*.py \
@@ -27,7 +27,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 ##@ Start here
 
@@ -92,7 +92,7 @@ lock: setup ## Compiles the lock files
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
 	@$(MAKE) --no-print-directory test-python ARGS="$(COVERAGE)"
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(HEAVY_FOLDERS) tests/toolchain
-	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
+	@$(MAKE) --no-print-directory --jobs 2 test-runners tutorial test-newest
 
 # The downloads run beside the build of the engine.
 ci: setup ## Runs lint, docs-site and test-all, without coverage and the weekly tests
@@ -180,6 +180,9 @@ test-newest: setup ## Tests pic beside the newest Pulumi SDKs
 
 test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1
 	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(SEED) $(ARGS)
+
+test-runners: toolchain servers ## Runs the written workflows under act and gitlab-ci-local; ARGS="-k review"
+	@$(PY) -m dev.runners -m "$(HEAVY_SELECTED)" $(ARGS)
 
 test-node: setup ## Installs the chart on a node in QEMU, as root; ARGS="-k pihole"
 	@$(PY) -m dev.node $(ARGS)

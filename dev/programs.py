@@ -1,8 +1,11 @@
-"""Finds the programs that some tests need, or installs them from conda-forge or Debian."""
+"""Finds the programs that some tests need, or installs them from conda-forge, Debian or npm."""
 
+import base64
+import hashlib
 import os
 import string
 import subprocess
+import tarfile
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
@@ -45,8 +48,8 @@ class Program:
         conda.install(context, [self.package])
 
 
-class OlderProgram(Program):
-    """An older version of a program. Its name is that of the program, with the major version."""
+class MajorVersion(Program):
+    """One major version of a program. Its name is that of the program, with that number."""
 
     def _installed(self, context: Context) -> Path | None:
         folder = conda.installed(context, [self.package])
@@ -78,6 +81,48 @@ class DebianProgram(Program):
             Path(folder, "usr/bin", self.name).replace(target / self.name)
 
 
+@dataclass(frozen=True)
+class NodeScript(Program):
+    """A package of npm whose program is one file, and has no dependencies. `node` runs it.
+
+    Attributes:
+        file: The path of the program in the package.
+        sha512: The digest of the package, as in `npm view PACKAGE dist.integrity`.
+    """
+
+    file: str
+    sha512: str
+
+    def find(self, context: Context) -> Path | None:
+        """Return the installed file, if any. One on PATH need not be a script."""
+        path = self._path(context)
+        return path if path.exists() else None
+
+    def _path(self, context: Context) -> Path:
+        return context.cache / "npm" / f"{self.package}.mjs"
+
+    def _install(self, context: Context) -> None:
+        interpreter = node.find(context)
+        if interpreter is None:
+            raise ToolchainError(f"it needs {node.name}")
+        context.echo(f"servers: unpacking {self.package} from npm")
+        target = self._path(context)
+        target.parent.mkdir(parents=True, exist_ok=True)
+        npm = (str(interpreter), str(interpreter.with_name("npm")))
+        with tempfile.TemporaryDirectory(dir=target.parent) as folder:
+            _run(context, folder, *npm, "pack", "--ignore-scripts", self.package)
+            (archive,) = Path(folder).glob("*.tgz")
+            digest = hashlib.sha512(archive.read_bytes()).digest()
+            if digest != base64.b64decode(self.sha512):
+                raise ToolchainError(f"{self.package} does not have the pinned digest")
+            with tarfile.open(archive) as files:
+                script = files.extractfile(f"package/{self.file}")
+                if script is None:
+                    raise ToolchainError(f"{self.package} has no file {self.file}")
+                Path(folder, "script").write_bytes(script.read())
+            Path(folder, "script").replace(target)
+
+
 def _run(context: Context, folder: str, *command: str) -> None:
     result = subprocess.run(
         command,
@@ -95,7 +140,7 @@ def _run(context: Context, folder: str, *command: str) -> None:
 
 _SKIPPED = "its tests are skipped, or fail in make ci"
 helm = Program("helm", "kubernetes-helm=4.2.0", "the tests of the chart are skipped")
-helm3 = OlderProgram("helm3", "kubernetes-helm=3.19.0", _SKIPPED)
+helm3 = MajorVersion("helm3", "kubernetes-helm=3.19.0", _SKIPPED)
 actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
 kustomize = Program("kustomize", "kustomize=5.8.1", _SKIPPED)
 flux = Program("flux", "flux=2.8.8", _SKIPPED)
@@ -105,8 +150,20 @@ traefik = Program("traefik", "traefik=3.7.1", _SKIPPED)
 # The prometheus of conda-forge lacks it.
 promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 lua = DebianProgram("lua5.1", "lua5.1", _SKIPPED)
+act = Program("act", "act=0.2.87", _SKIPPED)
+# gitlab-ci-local crashes on Node 20, and copies files with rsync.
+node = MajorVersion("node24", "nodejs=24.16.0", _SKIPPED)
+rsync = Program("rsync", "rsync=3.4.4", _SKIPPED)
+gitlab_ci_local = NodeScript(
+    "gitlab-ci-local",
+    "gitlab-ci-local@4.75.1",
+    _SKIPPED,
+    "dist/index.js",
+    "ArmGX576uKqTgs4PMCH3FNPED+JhxDLb2Ocb893+aY88RA2sx9gP6L7GvpuHQJkFJRvA5KSq9fD0yyRLaLEydw==",
+)
 _RENDERERS = (helm, helm3, kustomize, flux)
+_RUNNERS = (act, node, rsync, gitlab_ci_local)
 
 if __name__ == "__main__":
-    for program in (*_RENDERERS, traefik, actionlint, garage, gitea, promtool, lua):
+    for program in (*_RENDERERS, traefik, actionlint, garage, gitea, promtool, lua, *_RUNNERS):
         program.fetch(Context())

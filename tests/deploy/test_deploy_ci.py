@@ -116,19 +116,6 @@ def test_each_job_gets_the_secrets_of_what_it_reads_and_no_others() -> None:
         assert [name for name in targets | state if name not in page.read_text()] == []
 
 
-@pytest.mark.parametrize(
-    ("description", "verbs"),
-    [("pic up", {"up"}), ("pic snapshot, comment", {"snapshot", "comment"}), ("clean up", set())],
-)
-def test_a_schedule_starts_the_jobs_of_its_description(description: str, verbs: set[str]) -> None:
-    rule = r'DESCRIPTION =~ /(.*?)/ \|\| \$PIC_JOB == "(\w+)"'
-    rules = [it["if"] for job in gitlab_jobs().values() for it in job["rules"]]
-    patterns = re.findall(rule, "\n".join(rules))
-
-    assert len(patterns) == 4
-    assert {verb for pattern, verb in patterns if re.search(pattern, description)} == verbs
-
-
 def test_only_builtins_of_the_shell_get_a_secret_as_an_argument() -> None:
     scripts = "\n".join(step.get("run", "") for step in steps())
     secret = re.compile(r"\$\{?\w*(KUBECONFIG_DATA|TOKEN|PASSPHRASE|BACKEND_URL|PASSWORD)")

@@ -1,0 +1,58 @@
+"""Keeps these tests in a namespace with only loopback, and provides pic and a job's machine."""
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from dev import toolchain
+from dev.controlplane import ControlPlane
+from dev.pangolin_api import Pangolin
+from dev.runners import network, wheels
+from dev.toolchain import Toolchain
+from dev.toolchain.context import Context
+from tests.runners.machine import Machine, open_machine
+from tests.runners.source import Source
+
+HERE = Path(__file__).parent
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    is_ready = network.is_isolated() and wheels.find(Context())
+    reason = "a runner starts only in a network namespace with only loopback: make test-runners"
+    for item in items:
+        if HERE in item.path.parents:
+            item.add_marker(pytest.mark.engine)
+            item.add_marker(pytest.mark.skipif(not is_ready, reason=reason))
+
+
+@pytest.fixture(scope="session")
+def tools() -> Toolchain:
+    return toolchain.resolve(echo=lambda _: None)
+
+
+@pytest.fixture(scope="session")
+def source(tools: Toolchain, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Source]:
+    with open_machine(tools, tmp_path_factory.mktemp("laptop")) as laptop:
+        yield Source(laptop)
+
+
+@pytest.fixture
+def machine(tools: Toolchain, source: Source, tmp_path: Path) -> Iterator[Machine]:
+    with open_machine(tools, tmp_path) as machine:
+        machine.variables |= source.redirection
+        yield machine
+
+
+@pytest.fixture
+def plane(tools: Toolchain) -> Iterator[ControlPlane]:
+    """Provide a cluster for one test, because a job sees all its Ingresses."""
+    with ControlPlane(binaries=tools.controlplane) as plane:
+        yield plane
+
+
+@pytest.fixture
+def pangolin() -> Iterator[Pangolin]:
+    with Pangolin() as pangolin:
+        yield pangolin

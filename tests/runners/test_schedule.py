@@ -1,0 +1,55 @@
+"""Goes from `pic init --only schedule` to a deployment, a held change and its approval."""
+
+import json
+import re
+from contextlib import nullcontext
+
+import pytest
+
+from tests.runners.act import Act
+from tests.runners.gitlab_ci_local import GitLabCiLocal
+from tests.runners.project import Project
+from tests.support.api import ingress
+
+WIKI, SHOP = "wiki.example.com", "shop.example.com"
+RUNNERS = {"github": Act, "gitlab": GitLabCiLocal}
+
+
+def expose(plane, host, **annotations):
+    body = ingress(host.partition(".")[0], host, namespace="default", **annotations)
+    del body["metadata"]["uid"], body["metadata"]["creationTimestamp"]
+    plane.kubectl("apply", "--filename=-", input=json.dumps(body))
+
+
+@pytest.mark.parametrize("forge", RUNNERS)
+def test_a_dropped_login_is_held_until_a_start_by_hand_approves_it(
+    forge, machine, source, plane, pangolin
+):
+    plane.kubectl("create", "service", "clusterip", "web", "--tcp=80")
+    expose(plane, WIKI, sso="true")
+    project, kubeconfig = Project(machine), machine.folder / "home/pic.kubeconfig"
+    project.init(
+        source.from_wheel,
+        *(f"--ci={forge}", "--only=schedule", f"--job-kubeconfig={kubeconfig}", "--yes"),
+        *(f"--pangolin-url={pangolin.url}", "--pangolin-org=home"),
+        KUBECONFIG=str(plane.kubeconfig),
+        PANGOLIN_API_KEY=pangolin.key,
+    )
+    runner = RUNNERS[forge](project, source)
+    runner.store_kubeconfig("write", kubeconfig.read_text())
+    runner.secrets["PANGOLIN_API_KEY"] = pangolin.key
+    kubeconfig.unlink()
+
+    # Both forges install with the same commands.
+    with machine.without_packages() if forge == "github" else nullcontext():
+        assert runner.schedule("up").code == 0
+    assert pangolin.reach(WIKI) == "login"
+    assert "pic-state-" in plane.kubectl("get", "configmaps", "--namespace=pic")
+
+    expose(plane, WIKI)
+    expose(plane, SHOP)
+    held = runner.schedule("up")
+    assert (held.code, pangolin.reach(WIKI), pangolin.reach(SHOP)) == (8, "login", "open")
+
+    (digest,) = set(re.findall(r"(?<![\w/-])[0-9a-f]{16}(?![\w/-])", held.log))
+    assert (runner.approve(digest).code, pangolin.reach(WIKI)) == (0, "open")
