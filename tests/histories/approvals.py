@@ -6,7 +6,7 @@ A digest means what stood beside it, with what the tenants asked for at that tim
 import re
 from typing import NamedTuple
 
-from tests.histories import reach, serving
+from tests.histories import dropped_paths, reach, serving
 from tests.histories.doors import STRANGERS, admitted
 from tests.histories.steps import COMMON_HOST, HOSTS, RECORDS, STACKS, full_name, short_name
 
@@ -32,6 +32,7 @@ class Offer(NamedTuple):
         asks: What was asked for at the host; for the common host, by which namespaces.
         routes: What the proxies served at the host.
         reach: The paths that its sources would publish, each with its backend.
+        kept: The routes that its sources would give it, by which a take-over keeps paths.
         is_public: Whether strangers got in, or a source would let them.
         is_informed: Whether the report has seen the register. If not, a run may refuse the digest.
     """
@@ -44,6 +45,7 @@ class Offer(NamedTuple):
     asks: list
     routes: set
     reach: frozenset = frozenset()
+    kept: dropped_paths.Routes = dropped_paths.Routes()
     is_public: bool = False
     is_informed: bool = True
 
@@ -69,7 +71,8 @@ class Approvals:
             if case := self._referee.cases.get(host):
                 world = case.record.owner, case.asks, serving.anywhere(self._tenants, host)
                 asked = reach.behind_proxies(self._tenants, case, reach.asked(self._tenants, case))
-                world += asked, self._is_public(case), is_informed
+                kept = dropped_paths.asked(self._tenants, case)
+                world += asked, kept, self._is_public(case), is_informed
                 offers.append(Offer(digest, choices, host, verdict, *world))
             elif host == COMMON_HOST:
                 offers.append(

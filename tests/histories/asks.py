@@ -109,6 +109,7 @@ class Tenants:
         renamed: How often each Ingress or neighbour has got another name.
         plugins: What the Middleware `plugin` runs, by namespace, once that has changed.
         trusted: As in `Trust`.
+        existing: The namespace and the name of each Service.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -134,6 +135,7 @@ class Tenants:
     renamed: Counter = field(default_factory=Counter)
     plugins: dict = field(default_factory=dict)
     trusted: tuple = ()
+    existing: set = field(default_factory=set)
 
     def apply(self, step):
         ingress, annotations = step.ingress, step.annotations

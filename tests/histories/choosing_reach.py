@@ -9,12 +9,13 @@ from tests.histories import steps
 from tests.histories.choosing import Chooser
 from tests.histories.steps import CLUSTER_ADDRESS, Up
 
-# The spellings of the Service of red's Ingresses, and other backends.
+# The spellings of the Service of red's Ingresses, and other backends. The last two spellings count
+# only at a site that is known to resolve the cluster's names.
 _SAME = (
     *("web.red.svc.cluster.local:80", "web.red.svc:80", "web.red:80"),
     f"{CLUSTER_ADDRESS}:80",
 )
-_OTHERS = ("web.red:81", "api.red.svc:80", "172.16.0.9:80")
+_OTHERS = ("web.red:81", "api.red.svc:80", "172.16.0.9:80", "web:80")
 _CONTROLLER = "controller.red.svc.cluster.local:443"
 _PROTECTIONS = (
     *(("password", True), ("password", True), ("pincode", True), ("basic", True)),
@@ -91,6 +92,8 @@ class ReachChooser(Chooser):
         annotations = {"sso": "true"} if self._chance(0.6 if parts else 0.1) else {}
         coming = self._gone(f"red/{host}", f"red/{host}2")
         coming += [Up(acknowledge="all")] * bool(coming)
+        named = self._random.choice((["home"], ["home"], ["office"], None))
+        coming += self._some(0.3, steps.Set({"clusterSites": named}))
         coming += [steps.Create(host, parts, targets=self._targets(ingress))]
         coming += [self._apply(ingress, annotations, 81 if self._chance(0.1) else 80)]
         coming += [*self._bad_luck(), Up(take_over=host, review=self._chance(0.3))]

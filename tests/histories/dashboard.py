@@ -35,7 +35,7 @@ PARTS = {
 HEADER_VALUE = "Bearer made-up"
 _ADDRESS = "172.16.0.9"
 # The addresses that pic never writes, since it gives each Service its full name.
-_BY_HAND = re.compile(rf"{_ADDRESS}|{CLUSTER_ADDRESS}|\.red(\.svc)?[':]")
+_BY_HAND = re.compile(rf"{_ADDRESS}|{CLUSTER_ADDRESS}|(\.red(\.svc)?|['/]web)[':]")
 
 
 class Live(NamedTuple):

@@ -17,9 +17,9 @@
 8. A run leaves a target that it has not read as it is, with its entries in the register and its
    digests. What neither register nor state knows stays until a source adopts it, or someone
    approves its removal. `outages` and `strays` check this.
-9. Without an approval, strangers reach nothing new when a host is taken over or renamed, and no
-   filter of a proxy vanishes unseen. Nothing of that is held without a cause. `take_overs`,
-   `renames`, `logins` and `missed` check this.
+9. Without an approval, strangers reach nothing new when a host is taken over or renamed, a
+   take-over drops no path, and no filter of a proxy vanishes unseen. Nothing of that is held
+   without a cause. `take_overs`, `renames`, `logins` and `missed` check this.
 10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
     manual lists the way. `hand_made` checks this.
 

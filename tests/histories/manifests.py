@@ -29,6 +29,10 @@ class Manifests:
             self.secret(steps.Secret(name, "first"))
 
     def _put(self, kind, namespace, name, body):
+        if kind == "Service" and body is None:
+            self._tenants.existing.discard((namespace, name))
+        elif kind == "Service":
+            self._tenants.existing.add((namespace, name))
         if body is None:
             self._site.delete(kind, self._site.namespace(namespace), name)
         else:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from pic.planning.hosts import reached
 from tests.histories import replaying
 from tests.histories.steps import (
     CLUSTER_ADDRESS,
@@ -72,24 +73,85 @@ def symptoms(history, misled):
     ],
 )
 def test_a_take_over_that_reaches_more_waits_for_its_approval(targets):
-    asking = [Create("a", targets=targets), Apply("red/a")]
+    assert not taken_over(
+        Set({"clusterSites": ["home"]}), Create("a", targets=targets), Apply("red/a")
+    )
+
+
+def taken_over(*history):
+    """Say whether `a` is taken over without an approval. With one, it must be."""
     with replaying.new_world() as world:
-        for step in (*asking, Up(take_over="a")):
+        for step in (*history, Up(take_over="a")):
             world.do(step)
-        waiting = world.referee.sights["a"].lives[0].stack
+        is_taken = bool(world.referee.sights["a"].lives[0].stack)
         replaying.play(world, [Up(take_over="a", acknowledge="a")])
-
     assert not world.violations, replaying.account(world)
-    assert (waiting, world.referee.sights["a"].lives[0].stack) == ("", "prod")
+    assert world.referee.sights["a"].lives[0].stack == "prod"
+    return is_taken
 
 
-@pytest.mark.parametrize("address", ["web.red", "web.red.svc", CLUSTER_ADDRESS])
-def test_another_spelling_of_the_service_needs_no_approval(address):
-    history = [Create("a", targets=(f"/ {address}:80",)), Apply("red/a"), Up(take_over="a")]
+# What may tell that the site `home` resolves the cluster's names, and whether it does.
+EVIDENCE = {
+    "nothing": ([], False),
+    "the setting": ([Set({"clusterSites": ["home"]})], True),
+    "the setting for another site": ([Set({"clusterSites": ["office"]})], False),
+    "a host of pic": ([Apply("red/c"), Up()], True),
+    "a full name": ([Create("b", targets=("/ web.red.svc:80",))], True),
+    "a disabled target": ([Create("b", targets=("/ web.red.svc:80 disabled",))], False),
+    "a Service that is gone": ([Create("b", targets=("/ api.red.svc:80",))], False),
+}
 
-    world = replaying.replay(history)
 
-    assert (world.violations, world.referee.sights["a"].lives[0].stack) == ([], "prod")
+@pytest.mark.parametrize("evidence", EVIDENCE)
+@pytest.mark.parametrize("address", ["web.red", CLUSTER_ADDRESS])
+def test_another_address_of_the_service_needs_no_approval_at_a_known_site(address, evidence):
+    before, is_known = EVIDENCE[evidence]
+    made = Create("a", targets=(f"/ {address}:80",))
+
+    assert taken_over(*before, made, Apply("red/a")) == is_known
+
+
+def test_a_host_that_pic_creates_at_a_site_ends_the_hold_of_a_short_name_there():
+    made = Create("a", targets=("/ web.red:80",))
+
+    assert not taken_over(made, Apply("red/a"), Apply("red/c"))
+    assert taken_over(made, Apply("red/a"), Apply("red/c"), Up(take_over="a"))
+
+
+@pytest.mark.parametrize(("address", "is_same"), [("web.red.svc", True), ("web", False)])
+def test_a_full_name_is_the_service_and_a_bare_name_is_not(address, is_same):
+    made = Create("a", targets=(f"/ {address}:80",))
+
+    assert taken_over(Set({"clusterSites": ["home"]}), made, Apply("red/a")) == is_same
+
+
+@pytest.mark.parametrize("through", [False, True])
+@pytest.mark.parametrize(
+    ("targets", "ingress", "is_kept"),
+    [
+        (("/ web.red.svc:80", "/hook api.red.svc:80"), "red/a", False),
+        (("/ web.red.svc:80", "/hook web.red.svc:80"), "red/a", True),
+        (("/ web.red.svc:80", "/hook api.red.svc:80 disabled"), "red/a", True),
+        (("/ web.red.svc:80",), "red/a2", False),
+        (("/admin api.red.svc:80",), "red/a2", True),
+    ],
+)
+def test_a_take_over_that_drops_a_path_waits_also_behind_a_login(
+    targets, ingress, is_kept, through
+):
+    made = Create("a", {"sso": True}, targets=targets)
+    asking = Apply(ingress, {"sso": "true"}, through=through)
+
+    assert taken_over(POLICY, Filter(ingress, "harmless"), made, asking) == is_kept
+
+
+def test_the_referee_notices_a_guard_that_lets_a_path_go(monkeypatch):
+    monkeypatch.setattr(reached, "_dropped", lambda *_: [])
+    made = Create("a", targets=("/ web.red.svc:80",))
+
+    world = replaying.replay([made, Apply("red/a2"), Up(take_over="a")])
+
+    assert [it.symptom for it in world.violations] == ["a take-over drops a path"]
 
 
 def test_a_renamed_host_waits_for_the_approval_that_it_loses_its_password():

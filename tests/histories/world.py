@@ -350,6 +350,10 @@ class World:
         first = self._up(step)
         if not (first and self._repeats and self._is_undisturbed):
             return
+        # Like an edit in the dashboard, that changes the cause of a hold.
+        if self.referee.take_overs.has_new_evidence:
+            self.counts["runs that change what a site is known to resolve"] += 1
+            return
         self.counts["repeated runs"] += 1
         writes, before = len(self.server.writes), self.referee.sights
         second = self._up(steps.Up(step.stack, take_over=step.take_over))
