@@ -1,10 +1,13 @@
 """Makes a random cluster, and an organisation in front of it, as people make them by hand."""
 
 import json
+from random import Random
+from typing import NamedTuple
 
 from dev.pangolin_api import PROFILES
 from dev.pangolin_api.profiles import V1_19, V1_22, V1_27
 from tests.histories import dashboard, filters
+from tests.histories.addresses import NODE
 from tests.histories.steps import PORTS
 from tests.support.homelab import (
     CONTROLLER,
@@ -18,16 +21,26 @@ from tests.support.homelab import (
 
 WORDS = ("a", "b", "c", "d", "e")
 HEADER = "value-of-a-header"
-# The cluster address of each Service.
-ADDRESSES = {
-    "web.red": "10.43.0.10",
-    "web.blue": "10.43.0.11",
-    "api.red": "10.43.0.12",
-    "shop.blue": "10.43.0.13",
-    "traefik.gates": "10.43.1.1",
-    "envoy.gates": "10.43.1.2",
-}
+# The namespace of new objects without `--namespace`.
+EXTERNAL = "pic-external"
+# These have many ports. `web` is in two namespaces.
 _BACKENDS = ("web.red", "web.blue", "api.red", "shop.blue")
+# These have one port each, so that they can share the address of a load balancer.
+_SHARING = {"media.blue": 8096, "game.red": 25565}
+PROXIES = ("traefik.gates", "envoy.gates")
+# The address of each Service's load balancer, by what provides it.
+_BALANCERS = {
+    "nothing": {},
+    "MetalLB": {
+        "traefik.gates": "192.168.1.240",
+        "envoy.gates": "192.168.1.241",
+        "shop.blue": "192.168.1.244",
+        **dict.fromkeys(_SHARING, "192.168.1.245"),
+    },
+    "k3s": dict.fromkeys(("traefik.gates", *_SHARING), NODE),
+}
+# `octopi.red` looks like a Service, since that namespace exists.
+_MACHINES = ("nas.lan", "pve.home.arpa", "octopi.red", "printer", "192.168.1.20", "192.0.2.7")
 _RULES = (
     *("allow cidr 10.0.0.0/8", "allow ip 203.0.113.7", "allow path /hook/*", "allow country DE"),
     *("deny path /admin/*", "deny cidr 198.51.100.0/24", "deny country NL", "deny asn AS64500"),
@@ -35,23 +48,34 @@ _RULES = (
     *("deny path /*", "deny country ALL", "allow path /*", "allow cidr 0.0.0.0/0", "allow path *"),
     *("deny region 150", "allow path /hook/", "deny path admin"),
 )
+_PREFIXES = ("/", "/hook", "/admin", "/admin/", "/it/", "/v1.0", "hook")
+_EXPRESSIONS = (
+    *("^/hook", "^/admin(/|$)", "^/(login|logout)", "^/v[0-9]+/(.*)", "^/hook$", "^/hook|^/it/"),
+    *("/x$", "/admin", r"\.php$", "(login|logout)", "^.*/x"),
+)
 _PATHS = (
-    *({"path": it, "pathMatchType": "prefix"} for it in ("/", "/hook", "/admin", "/admin/")),
+    *({"path": it, "pathMatchType": "prefix"} for it in _PREFIXES * 2),
     *({"path": it, "pathMatchType": "exact"} for it in ("/", "/hook", "/admin/x", "hook")),
-    *({"path": it, "pathMatchType": "regex"} for it in ("^/hook", "^/admin(/|$)", "/x$")),
+    *({"path": it, "pathMatchType": "regex"} for it in _EXPRESSIONS),
+    # Kubernetes refuses these as the path of an Ingress.
+    {"path": "/hook//x", "pathMatchType": "prefix"},
+    {"path": "/hook/..", "pathMatchType": "exact"},
 )
 _REWRITES = (
-    {"rewritePathType": "stripPrefix"},
-    {"rewritePathType": "stripPrefix", "rewritePath": "/new"},
+    *({"rewritePathType": "stripPrefix", "rewritePath": it} for it in (None, "", "/", "/new")),
     *({"rewritePathType": it, "rewritePath": "/new"} for it in ("prefix", "exact", "regex")),
+    {"rewritePathType": "prefix", "rewritePath": "/"},
 )
 _CHECKS = (
-    {},
-    {"hcPath": "/healthz", "hcStatus": 204},
+    *({}, {}, {"hcPath": "/healthz", "hcStatus": 204}),
     {"hcMode": "tcp"},
     {"hcPort": 81, "hcInterval": 7},
-    {"hcTimeout": 3, "hcHeaders": [{"name": "X-Check", "value": HEADER}]},
+    {"hcTimeout": 3},
     {"hcMethod": "HEAD"},
+    {"hcHeaders": [{"name": "X-Check", "value": HEADER}]},
+    {"hcHostname": "status.lan"},
+    {"hcHostname": "status.lan", "hcMode": "tcp"},
+    *({"hcScheme": it} for it in ("http", "https")),
 )
 # They have no effect until an object opts in.
 _DORMANT = (
@@ -70,27 +94,52 @@ _COLUMNS = {
 }
 
 
-def homelab(folder, random):
-    """Return a homelab that depends on nothing but the random numbers."""
-    lab = Homelab(folder, random.choice(PROFILES))
-    _Builder(lab, random).build()
-    return lab
+class Organisation(NamedTuple):
+    """A homelab, with what its owner tells the import.
+
+    Attributes:
+        sites: Those of `--site`.
+        namespace: The one for new objects.
+        allowed: The `pic:addressPolicy` that its stack has already.
+    """
+
+    lab: Homelab
+    sites: tuple
+    namespace: str
+    allowed: dict
+
+    @property
+    def flags(self):
+        flags = []
+        if self.sites:
+            flags += ["--site", ",".join(self.sites)]
+        if self.namespace != EXTERNAL:
+            flags += ["--namespace", self.namespace]
+        return flags
+
+
+def numbered(folder, number):
+    """Return an organisation that depends on nothing but its number."""
+    random = Random(f"import {number}")  # noqa: S311 - it chooses
+    builder = _Builder(Homelab(folder, random.choice(PROFILES)), random)
+    return builder.build()
 
 
 class _Builder:
     def __init__(self, lab, random):
         self._lab, self._random, self._choice = lab, random, random.choice
-        self._proxies = []
+        self._proxies, self._services, self._allowed = [], {}, {}
+        # Without a full name among its targets, nothing tells what a site resolves.
+        self._uses_full_names = self._sometimes(0.6)
 
     def _sometimes(self, share):
         return self._random.random() < share
 
     def build(self):
         lab = self._lab
-        for backend in _BACKENDS:
-            name, namespace = backend.split(".")
-            self._maybe_by_kubectl(lab.service(namespace, name, clusterIP=ADDRESSES[backend]))
+        self._install_backends()
         self._install_proxies()
+        self._assign_addresses()
         if self._sometimes(0.3):
             self._stack()
         self._resources()
@@ -98,6 +147,43 @@ class _Builder:
             # No resource has this host, and a new entry for the proxy must not expose it.
             annotations = {"enabled": "true"} if self._sometimes(0.1) else {}
             create("blue/internal", "internal", **annotations)
+        self._fill_in_defaults()
+        sites = self._choice([()] * 6 + [("home",)] * 3 + [("home", "office"), ("office",)])
+        namespace = self._choice((EXTERNAL, EXTERNAL, "lan", "blue"))
+        return Organisation(lab, sites, namespace, self._allowed)
+
+    def _install_backends(self):
+        for backend in (*_BACKENDS, *_SHARING):
+            name, namespace = backend.split(".")
+            body = self._lab.service(namespace, name)
+            if backend in _SHARING:
+                body["spec"]["ports"] = [{"name": "main", "port": _SHARING[backend]}]
+            self._maybe_by_kubectl(body)
+
+    def _assign_addresses(self):
+        """Do what the API server and a load balancer do for each Service."""
+        balancers = _BALANCERS[self._choice(sorted(_BALANCERS))]
+        for number, body in enumerate(self._lab.cluster.all("Service"), start=10):
+            backend, spec = "{name}.{namespace}".format(**body["metadata"]), body["spec"]
+            self._services[backend] = body
+            # The real API server of the tests has this range too.
+            spec["clusterIP"] = f"10.0.0.{number}"
+            if backend in balancers:
+                spec["type"] = "LoadBalancer"
+                body["status"] = {"loadBalancer": {"ingress": [{"ip": balancers[backend]}]}}
+            elif backend in ("api.red", *_SHARING, *PROXIES):
+                spec["type"] = "NodePort"
+            for at, port in enumerate(spec["ports"] if "type" in spec else ()):
+                port["nodePort"] = 30000 + 10 * number + at
+
+    def _fill_in_defaults(self):
+        """Give each HTTPRoute the fields that an API server adds, since a manifest may copy it."""
+        for body in self._lab.cluster.all("HTTPRoute"):
+            for parent in body["spec"]["parentRefs"]:
+                parent |= {"group": "gateway.networking.k8s.io", "kind": "Gateway"}
+            for rule in body["spec"]["rules"]:
+                for backend in rule["backendRefs"]:
+                    backend |= {"group": "", "kind": "Service", "weight": 1}
 
     def _install_proxies(self):
         lab = self._lab
@@ -133,6 +219,8 @@ class _Builder:
         choices = {"tenants": "one", "backendScheme": "https", "foreignProtection": "hold"}
         choices["defaultLogin"] = True
         settings |= {key: it for key, it in choices.items() if self._sometimes(0.2)}
+        if self._sometimes(0.3):
+            self._allowed = settings["addressPolicy"] = {"blue": ["backup.lan:8007"]}
         lab.project(**settings)
         result = lab.deploy()
         assert result.code == 0, result.out + result.err
@@ -160,32 +248,50 @@ class _Builder:
 
     def _rules(self, host, number):
         server = self._lab.server
-        lines = self._random.sample(_RULES, self._random.randint(1, 3))
+        known = [it for it in _RULES if server.version >= V1_22 or "country_is_not" not in it]
+        lines = self._random.sample(known, self._random.randint(1, 3))
         dashboard.edit(server, host, "rules", lines)
         for rule in server.store.deciding(number).rules.values():
             rule["enabled"] = not self._sometimes(0.12)
         if self._sometimes(0.15):
             dashboard.edit(server, host, "applyRules", value=False)
 
-    def _spelt(self, backend):
-        """Return one of the addresses of a Service. `web` is in two namespaces."""
-        spellings = [f"{backend}.svc.cluster.local"] * 3 + [f"{backend}.svc", backend]
-        if backend in ADDRESSES:
-            spellings += [ADDRESSES[backend], backend.partition(".")[0]]
-        return self._choice(spellings)
+    def _spelt(self, backend, port):
+        """Return one of the ways to a Service's port. Without a Service, return a machine."""
+        if not backend:
+            return {"ip": self._choice(_MACHINES), "port": port}
+        names = [backend]
+        if self._uses_full_names:
+            names += [f"{backend}.svc.cluster.local"] * 4 + [f"{backend}.svc"]
+        ways = [(it, port) for it in names]
+        if body := self._services.get(backend):
+            spec = body["spec"]
+            ways += [(spec["clusterIP"], port), (body["metadata"]["name"], port)]
+            for balancer in body.get("status", {}).get("loadBalancer", {}).get("ingress", ()):
+                ways += [(balancer["ip"], port)] * 3
+            for listed in spec["ports"]:
+                if listed["port"] == port and "nodePort" in listed:
+                    ways += [(NODE, listed["nodePort"])] * 2
+        address, number = self._choice(ways)
+        return {"ip": address, "port": number}
+
+    def _backend(self):
+        return self._choice((*_BACKENDS, *_BACKENDS, *_SHARING, *_SHARING, "", "", ""))
 
     def _direct(self):
-        if self._sometimes(0.1):
-            return [{"ip": self._choice((self._spelt("gone.red"), "192.0.2.7")), "port": 80}]
-        backend = self._choice(_BACKENDS)
+        if self._sometimes(0.07):
+            return [self._spelt("gone.red", 80)]
+        backend = self._backend()
         targets = [self._target(backend)] if self._sometimes(0.85) else []
-        while self._sometimes(0.3 if targets else 0.8):
-            other = self._choice(_BACKENDS) if self._sometimes(0.3) else backend
+        while self._sometimes({0: 0.8, 1: 0.55}.get(len(targets), 0.25)):
+            other = self._backend() if self._sometimes(0.25) else backend
             targets.append(self._target(other) | self._path())
         return targets
 
     def _target(self, backend):
-        target = {"ip": self._spelt(backend), "port": self._choice((80, 80, 81))}
+        port = _SHARING.get(backend) or self._choice((80, 80, 81))
+        # No Service has this port.
+        target = self._spelt(backend, 9090 if self._sometimes(0.04) else port)
         if self._sometimes(0.15):
             target["method"] = self._choice(("https", "https", "h2c"))
         if self._sometimes(0.04):
@@ -193,12 +299,14 @@ class _Builder:
         if self._sometimes(0.2):
             target |= {"hcEnabled": True, "hcHostname": target["ip"], "hcPort": target["port"]}
             target |= {"hcMode": "http", "hcPath": "/", "hcMethod": "GET", "hcInterval": 30}
-            target |= {"hcScheme": "http", **self._choice(_CHECKS)}
+            target |= {"hcScheme": "https" if target.get("method") == "https" else "http"}
+            target |= self._choice(_CHECKS)
         return target
 
     def _path(self):
         path = dict(self._choice((*_PATHS, {})))
-        if path and self._sometimes(0.2):
+        is_prefix = path.get("pathMatchType") == "prefix"
+        if path and self._sometimes(0.55 if is_prefix else 0.2):
             path |= self._choice(_REWRITES)
         if self._sometimes(0.2):
             path["priority"] = self._choice((1, 50, 200))
@@ -220,20 +328,19 @@ class _Builder:
                 filters.on_ingress(body, namespace, kind)
         if self._sometimes(0.2):
             create(f"{self._choice(('red', 'blue'))}/{word}-admin", word, path="/admin")
-        target = proxy | {"ip": self._spelt(proxy["ip"].removesuffix(".svc.cluster.local"))}
-        if self._sometimes(0.1):
-            target |= {"port": 80, "method": "http"}
+        target = proxy | ({"port": 80, "method": "http"} if self._sometimes(0.1) else {})
+        target |= self._spelt(proxy["ip"].removesuffix(".svc.cluster.local"), target["port"])
         return [target | (self._path() if self._sometimes(0.1) else {})]
 
     def _on_sites(self, targets):
-        sites = self._choice([[HOME]] * 12 + [[HOME, OFFICE], [HOME, OFFICE], [OFFICE]])
+        sites = self._choice([[HOME]] * 12 + [[HOME, OFFICE], [OFFICE]] * 2)
         placed = [it | {"siteId": site} for site in sites for it in targets]
         return placed[:-1] if len(sites) > 1 and self._sometimes(0.2) else placed
 
     def _port(self, port):
         number = 53 if port.startswith("udp") else self._choice((5432, 5433))
-        backends = [self._choice(("web.red", "web.red", "shop.blue", "gone.red"))]
+        backends = [self._choice(("web.red", "web.red", "shop.blue", "api.red", "gone.red", ""))]
         backends += ["api.red"] * self._sometimes(0.1)
-        targets = self._on_sites([{"ip": self._spelt(it), "port": number} for it in backends])
+        targets = self._on_sites([self._spelt(it, number) for it in backends])
         columns = {"proxyProtocol": True} if self._sometimes(0.1) else {}
         self._lab.resource(port, *targets, columns=columns, enabled=self._sometimes(0.9))
