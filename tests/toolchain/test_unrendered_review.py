@@ -131,6 +131,7 @@ ARGO_CHOICES = {
     "default login": ["true", "false"],
     "file login": ["", "true", "false"],
     "inline login": ["", "", "true", "false"],
+    "hidden login": ["true", "false"],
     "remote login": ["true", "false"],
     "generated class": ["pangolin", "nginx"],
     "generator": ["deploy/extra/*", "deploy/nothing/*"],
@@ -138,7 +139,7 @@ ARGO_CHOICES = {
     "replicas": [1, 2],
     "tag": ["1", "2"],
 }
-PAIRS = 6
+PAIRS = 4
 HELM = 'echo ---; "$HELM" template shop deploy/chart'
 PRINT = "for it in deploy/argocd/*; do echo ---; cat $it; done"
 COMMANDS = {
@@ -153,6 +154,8 @@ def argo_files(chosen):
     labels["app.kubernetes.io/instance"] = "{{ .Release.Name }}"
     template = ingress("{{ .Release.Name }}", sso="{{ .Values.sso }}")
     pods = thing("apps/v1", "Deployment", "apps/shop", {"replicas": "{{ .Values.replicas }}"})
+    pods["spec"]["image"] = "shop:{{ .Values.image.tag }}"
+    hidden = yaml.safe_dump(ingress("admin", sso=chosen["hidden login"]))
     for it in (template, pods):
         it["metadata"]["labels"] = dict(labels)
     helm_options = {"valueFiles": ["prod.yaml"], "valuesObject": login(chosen["inline login"])}
@@ -172,6 +175,7 @@ def argo_files(chosen):
         "chart/values.yaml": defaults | login(chosen["default login"]),
         "chart/prod.yaml": {"stage": "prod"} | login(chosen["file login"]),
         "chart/templates/all.yaml": yaml.safe_dump_all([template, pods]),
+        "chart/templates/admin.yaml": f"{{{{ if .Values.stage }}}}\n{hidden}{{{{ end }}}}",
         "values/notes.yaml": login(chosen["remote login"]),
         "extra/one/extra.yaml": extra,
         "web/base/kustomization.yaml": {"resources": ["web.yaml"]},
@@ -215,6 +219,7 @@ def test_no_host_that_argo_cd_changes_reads_as_no_changes(tmp_path, capsys, monk
     before = write(repo, argo_files(chosen), hosts_of_argo)
     # Each choice changes alone, and then some change together.
     edits = [[it] for it in ARGO_CHOICES]
+    edits += [[it, "tag"] for it in ("default login", "hidden login")]
     edits += [luck.sample(list(ARGO_CHOICES), 2) for _ in range(PAIRS)]
     outcomes = set()
     for names in edits:

@@ -224,6 +224,7 @@ def with_account(review: Review, files: FilesRead) -> Review:
     # A Kustomization that is suspended on both sides is no news.
     if files.has_failed or files.fails_anew:
         failure = f"{RENDER_COMMAND.name}: {files.render_failure}"
+        partial = True
     return replace(
         review, notices=notices, unrendered=unreviewed, partial=partial, render_failure=failure
     )

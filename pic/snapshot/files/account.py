@@ -36,12 +36,10 @@ from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
 _MOVED = "the branch moves it to another file, which may decide whether it is applied"
 _OF_GATEKEEPER = "it belongs to pic or to a listed proxy, so it may decide what is exposed"
 OF_ARGO = "no output shows what Argo CD makes of that"
-_UNKNOWN = "pic cannot tell whether that affects a host"
+_UNKNOWN = "pic cannot tell whether that affects a host. If it cannot, use --exclude"
 _ANY_KIND = ""
 # Files that only a renderer can make sense of.
 _TO_RENDER = re.compile(r"(.*/)?(Chart\.yaml|[^/]*values[^/]*\.ya?ml|[^/]*\.(j|lib)sonnet)")
-# Charts repeat the version of their image in these labels of a pod.
-_VERSION_LABELS = ("labels.app.kubernetes.io/version", "labels.helm.sh/chart")
 
 
 def of(new: FilesRead, old: FilesRead, settings: Settings) -> FilesRead:
@@ -106,7 +104,8 @@ class _Account:
         self._configuration = Configuration(self._sides, self._gatekeepers)
         self._can_render = any(map(_can_be_rendered, self._sides))
         self._copied = {*_copied_kinds(new), *_copied_kinds(old)}
-        self._mentioned = mentioned(new, old)
+        # Argo CD takes no values from objects, and an Application often has a ConfigMap's name.
+        self._mentioned = mentioned(*map(_without_argo, self._sides))
         self._named_files = {*_named_files(new), *_named_files(old)}
         self._producers = [_producers_by_name(it) for it in self._sides]
         self.planned: dict[Ref, Change] = {}
@@ -202,8 +201,6 @@ class _Account:
             return None if old == new else found
         is_plain = not self._is_copied(found.about.kind)
         keys = values.changed(old, new, passes_harmless=is_plain, all_values=not is_release)
-        if is_workload and is_plain:
-            keys = [it for it in keys if not it.endswith(_VERSION_LABELS)]
         if not keys:
             return None
         if is_release and all(map(values.is_version, keys)) and producers.has_chart(part(new)):
@@ -217,6 +214,11 @@ class _Account:
         if "replacements" in content or "vars" in content or self._is_copied("Deployment"):
             return content
         return {key: value for key, value in content.items() if key != "images"}
+
+
+def _without_argo(files: FilesRead) -> FilesRead:
+    others = tuple(it for it in files.producers if not producers.is_of_argo(it.body))
+    return replace(files, producers=others)
 
 
 def _can_be_rendered(files: FilesRead) -> bool:

@@ -20,6 +20,8 @@ from pic.snapshot.loose import group_of, maps_at, maps_in, part, texts_in, word
 _KINDS = ("ConfigMap", "Secret")
 _VARIABLE = re.compile(r"\$\{[^}]*\}|\{\{.*?\}\}")
 _NAME = re.compile(r"[\w.-]+")
+# The keys of a kustomization that only say what is applied, and where.
+_PLACING = ("resources", "namespace")
 # The fields by which a release or a Kustomization of Flux takes values from another object.
 _FEEDS = ("valuesFrom", "substituteFrom", "valuesSecrets")
 
@@ -76,12 +78,13 @@ class Configuration:
 
 def _readers(files: FilesRead) -> Iterator[object]:
     """Yield what may name an object that it reads: releases, files, Flux's objects, annotations."""
-    yield from (it.body for it in files.producers)
+    for body in (it.body for it in files.producers):
+        # The name and the path of an Application are often those of an application's ConfigMap.
+        yield [it.get("helm") for it in maps_in(body)] if producers.is_of_argo(body) else body
     for entry in files.entries:
         body = part(entry.content)
         if PurePosixPath(entry.about.name).name in KUSTOMIZATIONS:
-            # To list a file among the resources only applies it.
-            yield {key: value for key, value in body.items() if key != "resources"}
+            yield {key: value for key, value in body.items() if key not in _PLACING}
         elif entry.role is EntryRole.FILE or "fluxcd." in group_of(body):
             yield entry.content
         elif entry.role is EntryRole.PLANNED and entry.about.kind not in (*ASKING_KINDS, GATEWAY):

@@ -29,7 +29,8 @@ from pic.snapshot.loose import group_of, part, texts_in
 FLAG = "--render-command"
 _PASSED_OVER = f"the branch changes it, and the output of {FLAG} does not show it"
 _MAY_BE_SKIPPED = (
-    f"nothing in the output of {FLAG} shows that the command has read it, as your GitOps tool may"
+    f"the output of {FLAG} does not show the effect. Let the command render it as it is deployed."
+    " If it is not deployed, use --exclude"
 )
 # What flate writes for a value that SOPS has encrypted.
 _PLACEHOLDER = re.compile(rb"\.\.PLACEHOLDER_([\w-]+)\.\.", re.IGNORECASE)

@@ -9,6 +9,11 @@ from pic.snapshot.files import irrelevant, yaml_reader
 
 # Argo CD and k3s have the values as a text in these fields.
 _INLINE = ("values", "valuesContent")
+# Charts repeat the version of their image in these labels of a pod.
+_VERSION_LABELS = (
+    "metadata.labels.app.kubernetes.io/version",
+    "metadata.labels.helm.sh/chart",
+)
 # What comes before the values in the object of a release.
 _HOLDER = re.compile(r"spec\.(sources?(\.\d+)?\.helm\.)?(values|valuesObject|valuesContent)\.")
 _VERSION = re.compile(
@@ -50,7 +55,7 @@ def _is_harmless(key: str, leaves: Sequence[str]) -> bool:
     """Say whether a key cannot affect a host. `leaves` has its value on each side that has it."""
     if is_routing(key):
         return False
-    if irrelevant.is_image(key):
+    if irrelevant.is_image(key) or key.endswith(_VERSION_LABELS):
         return len(leaves) == 2
     return irrelevant.is_amount(key, is_empty=set(leaves) <= {repr({}), repr(None)})
 

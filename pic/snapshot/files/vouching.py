@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 from pic.core.json_values import Raw
 from pic.model.files import EntryRole, FileEntry, FilesRead
 from pic.model.notices import Ref
-from pic.snapshot.files import account, producers
+from pic.snapshot.files import account, producers, values
 from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
 from pic.snapshot.loose import maps_at, part, texts_in, word
 
@@ -38,9 +38,7 @@ class Vouching:
             {PurePosixPath(path) for body in readers for path in producers.paths_read(body)}
         )
         self._changed_files = account.changed_entries(*sources)
-        # Many charts make up a new password in each run.
-        changed_output = account.changed_entries(*outputs)
-        self._changed_output = [it for it in changed_output if it.about.kind != "Secret"]
+        self._changed_output = _telling(account.changed_entries(*outputs))
         self._vouched = self._packages_with_new_output()
 
     def doubts(self, about: Ref) -> bool:
@@ -124,6 +122,25 @@ class Vouching:
             if it.role is not EntryRole.FILE
             and (self._package_of(it) in included or PurePosixPath(it.place) in included)
         }
+
+
+def _telling(changed: Sequence[FileEntry]) -> list[FileEntry]:
+    """Return the changed objects of an output that show what the command has read.
+
+    A new image or limit shows nothing of the other changes in a chart, which often come with one.
+    Neither does a Secret, since many charts make up a new password in each run.
+    """
+    forms: dict[Ref, list[FileEntry]] = {}
+    for entry in changed:
+        forms.setdefault(entry.about, []).append(entry)
+    found = []
+    for about, entries in forms.items():
+        if about.kind == "Secret":
+            continue
+        contents = [it.content for it in entries]
+        if len(contents) != 2 or values.changed(*contents, passes_harmless=True, all_values=True):
+            found += entries
+    return found
 
 
 def _may_have_made(

@@ -81,6 +81,25 @@ def test_another_change_of_the_output_does_not_vouch_for_a_further_values_file(r
     assert unreviewed(repo) == ["wiki/prod.yaml"]
 
 
+@pytest.mark.parametrize("field", ["image", "resources.limits.memory"])
+def test_a_new_image_or_limit_in_the_output_vouches_for_nothing(repo, field):
+    pods = repo.root / "deploy/wiki/pods.out"
+    pods.write_text(pods.read_text().replace("word:", f"{field}:"))
+    repo.commit()
+    repo.write("deploy/wiki/values.yaml", "word: new")
+
+    assert unreviewed(repo) == ["wiki/values.yaml"]
+
+
+def test_a_config_map_passes_although_an_application_has_its_name(repo):
+    repo.write("deploy/app.yaml", application("notes", {"path": "deploy/notes"}))
+    repo.commit()
+    repo.write("deploy/colours.yaml", thing("v1", "ConfigMap", "apps/notes"))
+
+    assert unreviewed(repo) == []
+    assert "unrendered" not in repo.report()
+
+
 def test_a_password_that_a_chart_makes_up_vouches_for_nothing(repo):
     secret = thing("v1", "Secret", "wiki/wiki") | {"stringData": {"a": "PID"}}
     repo.write("deploy/wiki/prod.yaml", "word: new")

@@ -179,3 +179,7 @@ def test_a_failure_is_the_first_thing_on_the_page(repo):
     page = repo.diff(render(f"{CAT}; exit 1"), "--output=html").out
 
     assert page.index("exit code 1") < page.index("<h1>")
+
+
+def test_after_a_failure_the_verdict_claims_only_what_was_read(repo):
+    assert repo.diff(render(f"{CAT}; exit 1")).out.endswith("No changes in what was read.\n")
