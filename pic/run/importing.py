@@ -31,7 +31,7 @@ from pic.targets.pangolin_api.importing.destinations import Destination, Destina
 from pic.targets.pangolin_api.importing.external_services import ExternalServices
 from pic.targets.pangolin_api.importing.manifests import Objects
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
-from pic.targets.pangolin_api.importing.proxy_addresses import ProxyAddresses
+from pic.targets.pangolin_api.importing.proxy_addresses import WaysToProxies
 
 FindControllers = Callable[[Transport, Settings], Sequence[ControllerEntry]]
 # Whoever may write into this namespace may expose its addresses, so it is one of its own.
@@ -99,7 +99,7 @@ def run(
         first = {key: value for key, value in first.items() if value}
         request = replace(request, given={**first, **request.given})
     objects = Objects(raw)
-    proxies = ProxyAddresses(org.published, snapshot, with_proxies, objects)
+    proxies = WaysToProxies(org.published, snapshot, with_proxies, objects)
     is_new = _lacks_namespace(snapshot, request.namespace)
     external = ExternalServices(request.namespace, snapshot.services or (), is_new=is_new)
     proof = _Proof(request, org, transport, objects, destinations.sites)
@@ -185,7 +185,7 @@ class _Proof:
         self,
         row: PublicResource,
         destination: Destination,
-        proxies: ProxyAddresses,
+        proxies: WaysToProxies,
         external: ExternalServices,
     ) -> None:
         """Add a resource, with its proposal if it can have one."""

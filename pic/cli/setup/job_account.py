@@ -5,7 +5,7 @@ from pathlib import Path
 
 from pic.cli.project_files import pipeline_files, single_workflows
 from pic.cli.setup import job_kubeconfig, job_objects, job_steps, job_token, register
-from pic.cli.setup.job_steps import Action, Step
+from pic.cli.setup.job_steps import JobAction, JobStep
 from pic.cluster import listing, proxies
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ClusterAccess, Transport
@@ -138,11 +138,11 @@ def _job(stack: StackFile, forge: str, settings: Settings, environment: Mapping[
     )
 
 
-def _shown(job: _Job, steps: Sequence[Step], file: Path) -> Iterator[str]:
+def _shown(job: _Job, steps: Sequence[JobStep], file: Path) -> Iterator[str]:
     yield f"For the job's account in {job_kubeconfig.server_of(job.access)}, pic will:"
     for step in steps:
         yield f"  {step}"
-        if "rules" in step.subject.fields and step.action is not Action.DELETE:
+        if "rules" in step.subject.fields and step.action is not JobAction.DELETE:
             rules = job_objects.described(job.granted, step.subject.namespace)
             yield from (f"      {it}" for it in rules)
     yield f"  {'replace' if file.exists() else 'write'} {file}, which only you can read"

@@ -15,7 +15,7 @@ from pic.snapshot.loose import maps_at, name_of, word
 AS_ADMINISTRATOR = "This needs a kubeconfig that lets you administer the cluster"
 
 
-class Action(StrEnum):
+class JobAction(StrEnum):
     """What happens to an object."""
 
     CREATE = "create"
@@ -24,14 +24,14 @@ class Action(StrEnum):
 
 
 @frozen
-class Step:
+class JobStep:
     """One write.
 
     Attributes:
         version: The version of the object that pic has found to be its own.
     """
 
-    action: Action
+    action: JobAction
     subject: JobObject
     version: str = ""
 
@@ -69,7 +69,7 @@ def present_namespace(transport: Transport, name: str) -> str:
     return word(next(own, {}), "namespace")
 
 
-def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> list[Step]:
+def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> list[JobStep]:
     """Return the steps after which the cluster has these objects, and no other role of theirs.
 
     Args:
@@ -85,11 +85,11 @@ def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> li
     for subject in wanted:
         live = read(transport, subject)
         if not live:
-            steps.append(Step(Action.CREATE, subject))
+            steps.append(JobStep(JobAction.CREATE, subject))
         elif not _is_own(live, subject.name):
             foreign.append(str(subject))
         elif any(live.get(key) != value for key, value in subject.fields.items()):
-            steps.append(Step(Action.UPDATE, subject, _version(live)))
+            steps.append(JobStep(JobAction.UPDATE, subject, _version(live)))
     if foreign:
         raise RefusedError(
             f"someone else has created {', '.join(foreign)}, so pic changed nothing in the cluster."
@@ -98,7 +98,9 @@ def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> li
     return [*steps, *_obsolete(transport, wanted)]
 
 
-def _namespaces(transport: Transport, wanted: Sequence[JobObject], register: str) -> Iterator[Step]:
+def _namespaces(
+    transport: Transport, wanted: Sequence[JobObject], register: str
+) -> Iterator[JobStep]:
     used = sorted({it.namespace for it in wanted} - {""})
     missing = [it for it in used if not read(transport, JobObject(NAMESPACE, it, "", {}))]
     if others := [it for it in missing if it != register]:
@@ -108,10 +110,10 @@ def _namespaces(transport: Transport, wanted: Sequence[JobObject], register: str
             f" such as {wording.setting('namespaces')}. Then repeat this command"
         )
     if missing:
-        yield Step(Action.CREATE, JobObject(NAMESPACE, register, "", {}))
+        yield JobStep(JobAction.CREATE, JobObject(NAMESPACE, register, "", {}))
 
 
-def _obsolete(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[Step]:
+def _obsolete(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[JobStep]:
     """Yield the deletion of each role in a namespace that the settings no longer name."""
     name, kept = wanted[0].name, {it.path for it in wanted}
     for kind in (BINDING, ROLE):
@@ -120,7 +122,7 @@ def _obsolete(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[Ste
         for live in maps_at(listed, "items"):
             subject = JobObject(kind, name, word(live, "metadata", "namespace"), {})
             if name_of(live) == name and subject.path not in kept:
-                yield Step(Action.DELETE, subject, _version(live))
+                yield JobStep(JobAction.DELETE, subject, _version(live))
 
 
 def _is_own(live: Raw, name: str) -> bool:
@@ -131,7 +133,7 @@ def _version(live: Raw) -> str:
     return word(live, "metadata", "resourceVersion")
 
 
-def take(transport: Transport, step: Step) -> None:
+def take(transport: Transport, step: JobStep) -> None:
     """Take a step. It fails if someone has created or changed the object since the plan.
 
     Raises:
@@ -140,11 +142,11 @@ def take(transport: Transport, step: Step) -> None:
     subject, seen = step.subject, {"resourceVersion": step.version}
     try:
         match step.action:
-            case Action.CREATE:
+            case JobAction.CREATE:
                 transport.request("POST", subject.collection, subject.body())
-            case Action.UPDATE:
+            case JobAction.UPDATE:
                 transport.request("PATCH", subject.path, {"metadata": seen, **subject.fields})
-            case Action.DELETE:
+            case JobAction.DELETE:
                 transport.request("DELETE", subject.path, {"preconditions": seen})
             case _:
                 assert_never(step.action)

@@ -15,7 +15,7 @@ from pic.model.ports import Port
 from pic.model.published import Published
 
 
-class Endpoint(NamedTuple):
+class ServiceAndPort(NamedTuple):
     """A Service, and its port as an Ingress names it."""
 
     service: Service
@@ -52,7 +52,7 @@ def named_service(address: str) -> Key | None:
 
 def endpoint_of(
     target: Backend, services: Iterable[Service], public_port: Port | None
-) -> Endpoint | None:
+) -> ServiceAndPort | None:
     """Return the Service that a target means at one of the `resolving_sites`; None if none does.
 
     A Service has its full name, `NAME.NAMESPACE`, its cluster IP and the addresses of its load
@@ -73,7 +73,7 @@ def endpoint_of(
             continue
         for port in service.ports:
             if port.protocol == protocol and _dialled(service, port) == target.port:
-                found.append(Endpoint(service, port.port))
+                found.append(ServiceAndPort(service, port.port))
                 break
     return found[0] if len(found) == 1 else None
 

@@ -31,7 +31,7 @@ _ENDINGS = {"(/|$)": MatchKind.ELEMENTS, "$": MatchKind.EXACT, "": MatchKind.PRE
 _LITERAL = re.compile(r"\^((?:[\w/~%-]|\\\W)+)(\(/\|\$\)|\$|)")
 
 
-class Comparison(NamedTuple):
+class ReachChange(NamedTuple):
     """How the paths of a planned host differ from those of its live resource.
 
     Attributes:
@@ -49,7 +49,7 @@ def compare(
     snapshot: Snapshot,
     virtual_host: VirtualHost | None,
     cluster_sites: Collection[int],
-) -> Comparison:
+) -> ReachChange:
     """Return the routes that a host would gain and drop.
 
     Args:
@@ -67,7 +67,7 @@ def compare(
     after = of_targets(targets, snapshot, cluster_sites, planned.port)
     dropped = _dropped(before, after)
     if virtual_host is None:
-        return Comparison(_gained(before, after), dropped)
+        return ReachChange(_gained(before, after), dropped)
 
     served = list(_of_proxy(virtual_host, snapshot))
     # The proxy takes every path, so only its own routes say whether it has the old ones.
@@ -77,7 +77,7 @@ def compare(
     # With another Host header, the proxy has served other routes than those of this host.
     if live and live.access.pass_through.get(HOST_HEADER) not in ("", planned.host):
         before = []
-    return Comparison(_gained_through_proxy(before, after, served, snapshot), dropped)
+    return ReachChange(_gained_through_proxy(before, after, served, snapshot), dropped)
 
 
 def _gained_through_proxy(

@@ -11,7 +11,7 @@ from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource, Snapshot, Spec
 from pic.model.published import PublicResource, Published, Site
 from pic.planning.hosts import cluster_addresses
-from pic.planning.hosts.cluster_addresses import Endpoint
+from pic.planning.hosts.cluster_addresses import ServiceAndPort
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
@@ -35,7 +35,7 @@ class Destination:
     """
 
     targets: Sequence[Backend]
-    endpoints: Mapping[tuple[str, int], Endpoint]
+    endpoints: Mapping[tuple[str, int], ServiceAndPort]
     outside_sites: Sequence[Site]
     vouched_sites: Sequence[Site]
     proxy: Proxy | None
@@ -43,7 +43,7 @@ class Destination:
     lines: Sequence[str]
     is_gone: bool
 
-    def endpoint(self, target: Backend) -> Endpoint | None:
+    def endpoint(self, target: Backend) -> ServiceAndPort | None:
         """Return the Service of a target; None if its address has to stay as it is."""
         return self.endpoints.get((target.ip, target.port))
 
@@ -120,7 +120,7 @@ class Destinations:
         is_read = not self._settings.namespaces or key[0] in self._settings.namespaces
         return is_read and key not in self._services
 
-    def _line(self, target: Backend, endpoint: Endpoint | None) -> str:
+    def _line(self, target: Backend, endpoint: ServiceAndPort | None) -> str:
         backend = target.ip
         if endpoint:
             backend = f"Service {endpoint.service.namespace}/{endpoint.service.name}"
@@ -128,7 +128,7 @@ class Destinations:
         site = site_title(self._published, target.site)
         return f"{target.path or ''} → {backend}{port} at site {site}".strip()
 
-    def _as_planned(self, target: Backend, endpoint: Endpoint | None) -> Backend:
+    def _as_planned(self, target: Backend, endpoint: ServiceAndPort | None) -> Backend:
         """Return a target with the address that pic would give it, by which it knows a proxy."""
         if endpoint is None:
             return replace(target, ip="")

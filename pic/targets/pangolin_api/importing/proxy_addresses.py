@@ -25,7 +25,7 @@ from pic.targets.pangolin_api.importing.proposals import CannotMoveError
 _WEB_PORTS = (80, 443)
 
 
-class ProxyAddresses:
+class WaysToProxies:
     """Every address by which a site may reach a proxy of the cluster."""
 
     def __init__(
