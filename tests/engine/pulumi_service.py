@@ -3,7 +3,9 @@
 import json
 import threading
 from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+
+from tests.support.http_server import StandInServer
 
 USER = {"githubLogin": "me", "organizations": [{"githubLogin": "acme"}]}
 CONFLICT = {"code": 409, "message": "Conflict: Another update is currently in progress."}
@@ -39,7 +41,7 @@ def busy_service(stack):
         def log_message(self, *_):
             pass
 
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+    with StandInServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield f"http://127.0.0.1:{server.server_port}", requests

@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from threading import Event, Thread
 from typing import Any
@@ -19,6 +19,7 @@ from urllib.parse import urlsplit
 
 from dev.pangolin_api import tls
 from pic.core.http import Pool, pool
+from tests.support.http_server import StandInServer
 
 PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
 LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
@@ -73,7 +74,7 @@ class _H2c(socketserver.StreamRequestHandler):
 @contextmanager
 def backend(name: str, folder: Path, address: tuple[str, int] = FREE_PORT) -> Iterator[int]:
     """Serve at an address; `tls`, `h2c` and `gateway` act as they are called, and 443 has TLS."""
-    with ThreadingHTTPServer(address, _H2c if name == "h2c" else _Echo) as server:
+    with StandInServer(address, _H2c if name == "h2c" else _Echo) as server:
         server.name = name  # type: ignore[attr-defined]
         if name == "tls" or server.server_port == 443:
             tls.make(folder)

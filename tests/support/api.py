@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import cache
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any, cast
 
@@ -28,6 +28,7 @@ from pic.model.register import Register
 from pic.planning.ownership import next_register
 from pic.snapshot import failures, pangolin, register
 from tests.support import memories
+from tests.support.http_server import StandInServer
 from tests.support.planted import TOKEN
 
 CLUSTER = "11111111-2222-3333-4444-555555555555"
@@ -186,7 +187,7 @@ class _Handler(BaseHTTPRequestHandler):
         pass
 
 
-class _Server(ThreadingHTTPServer):
+class _Server(StandInServer):
     api: Api
 
 

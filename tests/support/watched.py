@@ -5,7 +5,7 @@ import threading
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from typing import Any, cast
 from urllib.parse import parse_qs, urlsplit
 
@@ -13,6 +13,7 @@ from pic.cluster.connection import Credentials
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ApiTransport, Timeouts
 from pic.core import http
+from tests.support.http_server import StandInServer
 
 Object = dict[str, Any]
 
@@ -182,12 +183,9 @@ class _Handler(BaseHTTPRequestHandler):
         pass
 
 
-class _Server(ThreadingHTTPServer):
+class _Server(StandInServer):
     daemon_threads = False
     collection: FakeCollection
-
-    def handle_error(self, request: object, client_address: object) -> None:
-        """Ignore a client that disconnects."""
 
 
 @contextmanager

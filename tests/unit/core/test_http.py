@@ -5,7 +5,7 @@ import ssl
 import threading
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from urllib.parse import urlsplit
 
 import pytest
@@ -19,6 +19,7 @@ from pic.forge import http as forge
 from pic.run import https_probe
 from pic.targets.pangolin_api.client import connection as pangolin
 from pic.targets.pihole.client import http as pihole
+from tests.support.http_server import StandInServer
 from tests.support.pihole_fakes import answer
 from tests.support.wording import says
 
@@ -45,7 +46,7 @@ class Handler(BaseHTTPRequestHandler):
 @contextmanager
 def serving(*answers, context=None):
     """Give one answer on each connection. One that ends with dots goes on, dot by dot."""
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+    with StandInServer(("127.0.0.1", 0), Handler) as server:
         server.answers, server.seen, server.over = list(answers), [], threading.Event()
         server.url = f"http{'s' if context else ''}://127.0.0.1:{server.server_port}"
         if context:
