@@ -32,7 +32,8 @@ def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
     if "/" in stack and not stack.startswith("organization/"):
         return None
     *qualifiers, short = stack.split("/")
-    folder, name = f"stacks/{qualifiers[1] if qualifiers[1:] else PROJECT}", f"{short}.json"
+    folder = f"stacks/{qualifiers[1] if qualifiers[1:] else PROJECT}"
+    name = f"{short}.json"
     try:
         with stores.open_store(url, environment) as store:
             is_plain = {f"{name}.gz", f"{name}.zst"}.isdisjoint(store.names(folder))

@@ -160,7 +160,8 @@ def _read(
     """Read both streams to their ends, line by line; also return whether the process has hung."""
     out: list[str] = []
     err: list[str] = []
-    heard, stopped = time.monotonic(), math.inf
+    heard = time.monotonic()
+    stopped = math.inf
 
     def consume(lines: list[str], stream: IO[str], on_line: OnOutput | None) -> None:
         nonlocal heard

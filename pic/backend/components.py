@@ -112,7 +112,8 @@ def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
     """
     found = {}
     for entry in (it for it in listed if it.get("type") == TYPE):
-        urn, outputs = text(entry.get("urn")), mapping(entry.get("outputs"), "outputs")
+        urn = text(entry.get("urn"))
+        outputs = mapping(entry.get("outputs"), "outputs")
         children = [it for it in listed if it.get("parent") == urn and name_of(it)]
         found[urn] = StoredComponent(urn, outputs, record(outputs), children)
     return found

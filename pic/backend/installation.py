@@ -14,7 +14,8 @@ from pic.core.errors import EngineError
 
 Version = tuple[int, int, int]
 
-PLUGIN, PLUGIN_SDK = "resource-kubernetes", "pulumi-kubernetes"
+PLUGIN = "resource-kubernetes"
+PLUGIN_SDK = "pulumi-kubernetes"
 _VERSION = re.compile(r"v?(\d+)\.(\d+)\.(\d+)")
 
 

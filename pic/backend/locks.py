@@ -162,7 +162,8 @@ def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
     Raises:
         EngineError: The store cannot be used.
     """
-    place, locks = folder(stack), {}
+    place = folder(stack)
+    locks = {}
     for name in files(store.names(place)):
         if (content := store.read(place, name)) is not None:
             with suppress(ValueError):
@@ -185,7 +186,8 @@ def remove_dead(store: Store, stack: str, judge: Judge) -> tuple[Lock, ...]:
 
 def _is_of(lock: Lock, record: RunRecord) -> bool:
     # The message of the CLI cuts the fraction of a second off.
-    earliest, since = math.floor(record.since), lock.since.timestamp()
+    earliest = math.floor(record.since)
+    since = lock.since.timestamp()
     named = (lock.pid, lock.host) == (record.process.pid, record.host)
     return named and earliest <= since <= record.until
 

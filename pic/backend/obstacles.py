@@ -48,7 +48,8 @@ _BOOKKEEPING = "|".join([f'::{STACK_TYPE}::[^"]*', _BUCKET, *_PROVIDERS])
 _HOSTS = "|".join(f'::{re.escape(it)}::[^"]*' for it in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE))
 _OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HOSTS})")'.encode()
 # The CLI follows the first with a report for its makers, and a stack trace.
-_DAMAGED, _UNREADABLE = "snapshot integrity", "failed to load checkpoint"
+_DAMAGED = "snapshot integrity"
+_UNREADABLE = "failed to load checkpoint"
 # What the decoders of a plain and of a compressed file say.
 _NOT_WHOLE = re.compile(r"json|\bEOF\b|invalid (character|header|input)|gzip:", re.IGNORECASE)
 _UNWRITABLE = re.compile(
@@ -183,7 +184,8 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
 def _foreign(entries: Sequence[Raw]) -> Iterator[str]:
     providers = set(filter(None, map(_own_provider, entries)))
     for entry in entries:
-        urn, kind = text(entry.get("urn")), text(entry.get("type"))
+        urn = text(entry.get("urn"))
+        kind = text(entry.get("type"))
         if kind.startswith(_PROVIDER):
             # The engine makes a default provider by itself. What uses one is foreign anyway.
             if urn not in providers and not re.search(r"::default(_\d.*)?$", urn):
@@ -194,13 +196,15 @@ def _foreign(entries: Sequence[Raw]) -> Iterator[str]:
 
 def _own_provider(entry: Raw) -> str:
     """Return the URN of a provider of pic; empty for anything else."""
-    urn, inputs = text(entry.get("urn")), mapping(entry.get("inputs"), "inputs")
+    urn = text(entry.get("urn"))
+    inputs = mapping(entry.get("inputs"), "inputs")
     return urn if any(urn.endswith(end) and it in inputs for end, it in _PROVIDERS.items()) else ""
 
 
 def _is_declared(entry: Raw, providers: Collection[str]) -> bool:
     """Say whether pic declared a resource. The type proves nothing: any program may use it."""
-    urn, kind = text(entry.get("urn")), entry.get("type")
+    urn = text(entry.get("urn"))
+    kind = entry.get("type")
     if kind not in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE) and not is_bookkeeping(urn):
         return False
     provider = _provider_of(entry)

@@ -6,7 +6,8 @@ be empty. The CLI checks it against the salt of an existing stack, and leaves th
 
 from collections.abc import Mapping
 
-VARIABLE, FILE_VARIABLE = "PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"
+VARIABLE = "PULUMI_CONFIG_PASSPHRASE"
+FILE_VARIABLE = "PULUMI_CONFIG_PASSPHRASE_FILE"
 INCORRECT = "incorrect passphrase"
 MISSING = f"passphrase must be set with {VARIABLE} or {FILE_VARIABLE} environment variables"
 

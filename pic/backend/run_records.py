@@ -102,7 +102,8 @@ def record_cli(folder: Path, key: str, proc: Path = PROC) -> None:
     Raises:
         SettingsError: The folder is not private.
     """
-    machine, cli = processes.this_machine(proc), processes.cli_above(os.getppid(), proc)
+    machine = processes.this_machine(proc)
+    cli = processes.cli_above(os.getppid(), proc)
     start = processes.start_of(cli, proc)
     if machine is None or start is None or {*_WITHOUT_LOCK} & {*processes.arguments(cli, proc)}:
         return
@@ -158,7 +159,8 @@ def _read(path: Path) -> RunRecord | None:
             fields |= mapping(json.loads(line), "record")
         machine = Machine(text(fields.get("boot")), text(fields.get("namespace")))
         process = Process(machine, int(text(fields["pid"])), int(text(fields["start"])))
-        since, until = float(text(fields["since"])), float(text(fields["until"]))
+        since = float(text(fields["since"]))
+        until = float(text(fields["until"]))
     except (OSError, ValueError, KeyError):
         return None
     return RunRecord(process, text(fields.get("host")), since, until)

@@ -204,13 +204,15 @@ def _contexts(listed: Sequence[object]) -> Iterator[str]:
 
 def _record(entry: Raw) -> StateRecord:
     outputs = mapping(entry.get("outputs") or {}, "outputs")
-    host, ip = text(outputs.get("host")), text(outputs.get("ip"))
+    host = text(outputs.get("host"))
+    ip = text(outputs.get("ip"))
     return StateRecord(text(entry.get("urn")), host, ip, text(outputs.get("marker")))
 
 
 def _resource(entry: Raw) -> StateResource:
     inputs = mapping(entry.get("inputs") or {}, "inputs")
-    is_public, number = entry.get("type") == PUBLIC_TYPE, text(entry.get("id"))
+    is_public = entry.get("type") == PUBLIC_TYPE
+    number = text(entry.get("id"))
     name = text(inputs.get(OBJECT)) if is_public else number
     has_id = is_public and number.removeprefix("-").isdecimal()
     pangolin_id = ResourceId(number) if has_id else NO_ID

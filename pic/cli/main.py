@@ -46,7 +46,8 @@ class UsageError(Exception):
     """
 
     def __init__(self, prog: str, usage: str, message: str) -> None:
-        self.prog, self.usage = prog, usage
+        self.prog = prog
+        self.usage = usage
         super().__init__(message)
 
 
@@ -195,7 +196,8 @@ def parser(words: Sequence[str]) -> Parser:
             verbs.add_parser(name, help=summary)
     top.add_argument("--version", action=_Version, nargs=0, help="print the version of pic")
     top.set_defaults(parser=top)
-    top.verb, top.words = verbs.choices.get(chosen), words
+    top.verb = verbs.choices.get(chosen)
+    top.words = words
     return top
 
 

@@ -3,7 +3,8 @@
 import sys
 from pathlib import Path
 
-FIRST, SECOND = "pic", "picctl"
+FIRST = "pic"
+SECOND = "picctl"
 
 
 def invoked() -> str:

@@ -226,7 +226,8 @@ def _diff_offline(job: Job) -> int:
 
 def _is_committed(named: str) -> bool:
     """Say whether git has the past of a path, unlike a submodule or what a step has rendered."""
-    repository, path = Repository(Path.cwd()), Path(os.path.normpath(Path.cwd() / named))
+    repository = Repository(Path.cwd())
+    path = Path(os.path.normpath(Path.cwd() / named))
     if not path.is_relative_to(repository.root):
         return False
     if any(it.is_relative_to(path) for it in repository.submodules("HEAD")):

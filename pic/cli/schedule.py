@@ -65,7 +65,8 @@ def _in_runner_temp(environment: MutableMapping[str, str]) -> Iterator[None]:
     # The next job needs the record of a killed run, to remove its lock.
     environment[private_folder.VARIABLE] = str(private_folder.shared(environment))
     environment["TMPDIR"] = folder
-    before, tempfile.tempdir = tempfile.tempdir, folder
+    before = tempfile.tempdir
+    tempfile.tempdir = folder
     try:
         yield
     finally:

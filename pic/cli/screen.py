@@ -12,7 +12,9 @@ _COLOURS = {"-": "31", "!": "1;33", "+": "32", "~": "36", "=": "33"}
 _SIGNED = re.compile(r"  ([-!+~=]) ")
 _HEADING = re.compile(r"(Held|Refused): .*|Warnings|Changes|Notes|Hosts|Kept as they are")
 _OPEN = re.compile(r"\b(PUBLIC|RULES-ONLY)\b")
-_BOLD, _ALARM, _INVERSE = "1", "1;31", "1;7;31"
+_BOLD = "1"
+_ALARM = "1;31"
+_INVERSE = "1;7;31"
 
 
 def width(stream: TextIO) -> int:

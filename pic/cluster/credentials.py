@@ -96,7 +96,8 @@ def _with_user(
 
 def _authorization(user: Raw) -> str:
     token = _token(user)
-    name, password = strict_text(user.get("username")), strict_text(user.get("password"))
+    name = strict_text(user.get("username"))
+    password = strict_text(user.get("password"))
     if token and (name or password):
         raise no_access_error("the user has both a token and a password: remove one")
     if name:
@@ -106,7 +107,8 @@ def _authorization(user: Raw) -> str:
 
 def _token(user: Raw) -> str:
     """Return the token of the file, which is renewed; else that of the kubeconfig."""
-    inline, file = strict_text(user.get("token")).strip(), strict_text(user.get("tokenFile"))
+    inline = strict_text(user.get("token")).strip()
+    file = strict_text(user.get("tokenFile"))
     if not file:
         return inline
     try:
@@ -121,7 +123,8 @@ def _token(user: Raw) -> str:
 
 
 def _pem(values: Raw, key: str) -> str:
-    data, file = strict_text(values.get(f"{key}-data")), strict_text(values.get(key))
+    data = strict_text(values.get(f"{key}-data"))
+    file = strict_text(values.get(key))
     if data and file:
         raise no_access_error(f"the context has both {key} and {key}-data: remove one")
     content = Path(file).read_bytes() if file else base64.b64decode(data)

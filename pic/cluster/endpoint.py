@@ -23,7 +23,8 @@ from pic.core.frozen import frozen
 REREAD = 60.0  # seconds after which credentials in files are read again, as by client-go
 # As many as the threads that send requests at once: readers of a snapshot, or hooks of a run.
 CONNECTIONS = 16
-_HOST, _PORT = "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"
+_HOST = "KUBERNETES_SERVICE_HOST"
+_PORT = "KUBERNETES_SERVICE_PORT"
 # macOS calls the first one TCP_KEEPALIVE.
 _PROBES = {"TCP_KEEPIDLE": 30, "TCP_KEEPALIVE": 30, "TCP_KEEPINTVL": 10, "TCP_KEEPCNT": 3}
 # Detects within a minute that the peer has disappeared, even while no request is in progress. A
@@ -80,13 +81,15 @@ def in_pod(environment: Mapping[str, str], folder: Path) -> bool:
         environment: The variables that Kubernetes sets in every pod.
         folder: The folder with the files of the service account.
     """
-    host, port = environment.get(_HOST), environment.get(_PORT)
+    host = environment.get(_HOST)
+    port = environment.get(_PORT)
     return bool(host and port) and (folder / "token").is_file()
 
 
 def server_of_pod(environment: Mapping[str, str]) -> str:
     """Return the URL of the API server that Kubernetes names in every pod."""
-    host, port = environment[_HOST], environment[_PORT]
+    host = environment[_HOST]
+    port = environment[_PORT]
     return f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"
 
 

@@ -22,10 +22,12 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence
 
 _GROUP = "client.authentication.k8s.io"
-_V1, _BETA = f"{_GROUP}/v1", f"{_GROUP}/v1beta1"
+_V1 = f"{_GROUP}/v1"
+_BETA = f"{_GROUP}/v1beta1"
 _KIND = "ExecCredential"
 # At a terminal, the plugin may wait for its user to log in.
-SECONDS, LOGIN_SECONDS = 120, 600
+SECONDS = 120
+LOGIN_SECONDS = 600
 
 
 @frozen
@@ -48,7 +50,8 @@ def parse(value: Raw) -> Plugin:
         ClusterError: kubectl would refuse it.
         MalformedError: A value has the wrong form.
     """
-    command, version = strict_text(value.get("command")), strict_text(value.get("apiVersion"))
+    command = strict_text(value.get("command"))
+    version = strict_text(value.get("apiVersion"))
     mode = strict_text(value.get("interactiveMode")) or ("IfAvailable" if version == _BETA else "")
     entries = [mapping(it, "env") for it in sequence(value.get("env"), "env")]
     variables = {strict_text(it.get("name")): strict_text(it.get("value")) for it in entries}

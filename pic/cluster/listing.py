@@ -545,7 +545,8 @@ def _page(answer: object, listing: Listing) -> ListPage:
         case {"kind": kind, "metadata": dict() as metadata, "items": list() as items} if (
             kind == expected and all(isinstance(item, dict) for item in items)
         ):
-            version, token = metadata.get("resourceVersion"), metadata.get("continue")
+            version = metadata.get("resourceVersion")
+            token = metadata.get("continue")
             return ListPage(items, text(version), text(token))
     kind = text(answer.get("kind")) if isinstance(answer, dict) else "no object"
     raise ClusterError(f"listing {listing} gave {kind or 'no kind'}, not a whole {expected}")
@@ -578,5 +579,6 @@ def _refused(what: str, verb: str, error: StatusError, alternative: str) -> Clus
             remedy = install_or_switch()
         case _:
             remedy = "try again when the API server is healthy"
-    denied, why = f"cannot {verb} {what}", f"{error} (HTTP {error.status}); {remedy}"
+    denied = f"cannot {verb} {what}"
+    why = f"{error} (HTTP {error.status}); {remedy}"
     return ForbiddenError(denied, why) if error.status == 403 else ClusterError(f"{denied}: {why}")

@@ -14,8 +14,10 @@ from pic.model.plan import FIELD_MANAGER
 
 # A ConfigMap holds 1 MiB.
 LARGEST = 1_000_000
-_STATUS_KEY, _DIGEST_KEY = "status.json.xz", "digest"
-_NOT_FOUND, _CONFLICT = 404, 409
+_STATUS_KEY = "status.json.xz"
+_DIGEST_KEY = "digest"
+_NOT_FOUND = 404
+_CONFLICT = 409
 
 
 @frozen

@@ -14,12 +14,15 @@ from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, string_map
 
-ID_KEY, SECRET_KEY = "id", "secret"
+ID_KEY = "id"
+SECRET_KEY = "secret"  # noqa: S105 - the name of a key
 SITE_ANNOTATION = "pic.ingress.k8s.io/site"
 # Pangolin's own values have these lengths and characters.
-_ID_LENGTH, _SECRET_LENGTH = 15, 48
+_ID_LENGTH = 15
+_SECRET_LENGTH = 48
 _ALPHABET = string.ascii_lowercase + string.digits
-_NOT_FOUND, _CONFLICT = 404, 409
+_NOT_FOUND = 404
+_CONFLICT = 409
 
 
 @frozen

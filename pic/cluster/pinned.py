@@ -20,7 +20,8 @@ from pic.core.yaml_text import YamlError
 WRONG_FORM = "the cluster or the user of the context has a value of the wrong form"
 # The keys of a cluster and of a user that hold a path, relative to the file.
 _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
-_CLUSTER, _USER = "cluster", "user"
+_CLUSTER = "cluster"
+_USER = "user"
 
 
 @frozen

@@ -68,8 +68,10 @@ def socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) 
     Raises:
         OSError: The proxy refuses, or is none.
     """
-    user, password = unquote_to_bytes(proxy.username or ""), unquote_to_bytes(proxy.password or "")
-    address, name = parse_ip(host), host.encode()
+    user = unquote_to_bytes(proxy.username or "")
+    password = unquote_to_bytes(proxy.password or "")
+    address = parse_ip(host)
+    name = host.encode()
     if max(map(len, (user, password, name))) > 255:
         raise OSError("a name or the password is too long for a SOCKS proxy")
     link.sendall(b"\5\2\0\2" if user else b"\5\1\0")

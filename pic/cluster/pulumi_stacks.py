@@ -17,7 +17,8 @@ from pic.settings.parse import Settings
 REQUEST = "pulumi.com/reconciliation-request"
 RESTARTED = "pic.ingress.k8s.io/restarted-at"
 # Reasons of the condition Stalled, as in operator/api/pulumi/v1/stack_types.go of the operator.
-UPDATE_FAILED, WORKSPACE_FAILED = "UpdateFailed", "WorkspaceFailed"
+UPDATE_FAILED = "UpdateFailed"
+WORKSPACE_FAILED = "WorkspaceFailed"
 # With a manager of its own, no tool that applies the Stack takes these fields for its own.
 _PATH = "/apis/pulumi.com/v1/namespaces/{}/stacks/{}"
 _MANAGER = "?fieldManager=pic-restart"
@@ -83,7 +84,8 @@ def main(words: Sequence[str], environment: Mapping[str, str]) -> int:
         try:
             is_fine, said = restart(connect(Settings(), environment), options.namespace, name)
         except (StatusError, ClusterError) as error:
-            is_fine, said = False, f"could not be checked or restarted: {error}"
+            is_fine = False
+            said = f"could not be checked or restarted: {error}"
         sys.stdout.write(f"Stack {options.namespace}/{name} {said}\n")
         code = code if is_fine else 1
     return code

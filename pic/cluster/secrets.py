@@ -23,7 +23,8 @@ from pic.snapshot.loose import part
 
 _KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
 # Pangolin's limits for a password and for a user name.
-_SHORTEST, _LONGEST = 4, 100
+_SHORTEST = 4
+_LONGEST = 100
 _AT_ONCE = 8
 _RETYPE = "Type the value again, for example with printf %s or --from-literal"
 
@@ -117,7 +118,8 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         for lock in LOCKS
         if (found := "; ".join(_flaws(data, _KEYS[lock])))
     }
-    uid, version = text(metadata.get("uid")), text(metadata.get("resourceVersion"))
+    uid = text(metadata.get("uid"))
+    version = text(metadata.get("resourceVersion"))
     warnings = {
         lock: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
         for lock in LOCKS

@@ -9,7 +9,9 @@ from pic.core.clock import Clock
 from pic.core.errors import ClusterError, TargetError
 
 # The seconds between two listings grow, because a few objects are ready soon and many take longer.
-FIRST_PAUSE, LONGEST_PAUSE, GROWTH = 1.0, 10.0, 1.5
+FIRST_PAUSE = 1.0
+LONGEST_PAUSE = 10.0
+GROWTH = 1.5
 
 
 def wait_for(
@@ -32,15 +34,19 @@ def wait_for(
     Raises:
         PicError: The first or the last reading failed.
     """
-    end, pause = clock.now() + deadline_seconds, FIRST_PAUSE
+    end = clock.now() + deadline_seconds
+    pause = FIRST_PAUSE
     # An error at the first reading is raised at once: nothing is known about the objects yet.
-    report, failure = status.select_rows(read(), keys), None
+    report = status.select_rows(read(), keys)
+    failure = None
     _tell_changes(None, report, clock)
     while not report.is_ready and (remaining := end - clock.now()) > 0:
         clock.sleep(min(pause, remaining))
         pause = min(pause * GROWTH, LONGEST_PAUSE)
         try:
-            last, report, failure = report, status.select_rows(read(), keys), None
+            last = report
+            report = status.select_rows(read(), keys)
+            failure = None
         except (ClusterError, TargetError) as error:
             failure = error
             clock.tell(str(error))

@@ -45,13 +45,17 @@ class Children:
     ) -> None:
         self._protect = protect
         self.errors: list[str] = []
-        self._program, self._component, self._name = program, component, name
-        self.warn, self.info = self._logger(pulumi.log.warn), self._logger(pulumi.log.info)
+        self._program = program
+        self._component = component
+        self._name = name
+        self.warn = self._logger(pulumi.log.warn)
+        self.info = self._logger(pulumi.log.info)
         outside = program.outside
         self.reader = ComponentReader(outside.environment, self.warn, self.info, outside.connect)
 
     def _logger(self, log: Callable[[str, pulumi.Resource], None]) -> Callable[[str], None]:
-        loop, context = asyncio.get_running_loop(), copy_context()
+        loop = asyncio.get_running_loop()
+        context = copy_context()
 
         def tell(message: str) -> None:
             loop.call_soon_threadsafe(log, message, self._component, context=context)
@@ -95,7 +99,8 @@ class Children:
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
 
     async def _register(self, final: FinalPlan, request: ComponentRequest) -> dict[str, object]:
-        outside, hooks = self._program.outside, self._program.hooks
+        outside = self._program.outside
+        hooks = self._program.hooks
         changes = final.context.changes
         writes_hosts = bool(stack_outputs.written(changes))
         is_selective = selection.may_skip(outside.command_line(), outside.environment)
@@ -150,7 +155,8 @@ class Children:
     async def _place(
         self, cluster: ProviderCluster, declared: Sequence[Declarations]
     ) -> ResourcePlace:
-        outside, packages = self._program.outside, {it.provider.package for it in declared}
+        outside = self._program.outside
+        packages = {it.provider.package for it in declared}
         version = await asyncio.to_thread(outside.install, packages, outside.environment)
         kubeconfig = _input(cluster.kubeconfig)
         is_secret = cluster.is_secret or cluster.has_content

@@ -250,7 +250,8 @@ def _name(urn: str) -> str:
 
 
 def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
-    urn, body = text(found.get("urn")), part(wire.revealed(found.get("state")))
+    urn = text(found.get("urn"))
+    body = part(wire.revealed(found.get("state")))
     metadata = part(body, "metadata")
     names = text(metadata.get("namespace")), text(metadata.get("name"))
     is_named = bool(names[1]) and UNKNOWN not in names

@@ -70,7 +70,8 @@ def of(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
         EngineError: That is not the state which the engine works on.
     """
     try:
-        record, entries = components.record(outputs), components.entries(export or {})
+        record = components.record(outputs)
+        entries = components.entries(export or {})
         found = dict(components.find(entries))
         urns = {urn, record.urn if record else urn}
         own = [found.pop(it) for it in sorted(urns & found.keys())]

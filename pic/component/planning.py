@@ -204,7 +204,8 @@ def _refuse_unread(errors: Mapping[str, TargetError]) -> None:
 
 def unused(objects: Sequence[Object], context: RunContext) -> Iterator[str]:
     """Yield why a source that the program names has no host, where the plan does not say it."""
-    plan, settings = context.plan, context.settings
+    plan = context.plan
+    settings = context.settings
     read = {it.about: it for it in context.snapshot.ingresses}
     accounted = {it.about for it in plan.notices}
     accounted |= {owner.about for it in plan.resources for owner in it.owners}

@@ -88,12 +88,14 @@ def unchanged(children: Sequence[Raw], kubernetes: Provider) -> Iterator[Declara
         yield Declarations(f"{package}:", "", provider, "")
     for token, entries in groups.items():
         seconds = mapping(entries[0].get("customTimeouts"), "customTimeouts").get("delete")
-        provider, timeout = providers[token.partition(":")[0]], f"{seconds}s" if seconds else ""
+        provider = providers[token.partition(":")[0]]
+        timeout = f"{seconds}s" if seconds else ""
         yield Declarations(token, "", provider, timeout, [*map(_as_stored, entries)])
 
 
 def _as_stored(entry: Raw) -> Declaration:
-    inputs, trigger = mapping(entry.get("inputs"), "inputs"), entry.get("replacementTrigger")
+    inputs = mapping(entry.get("inputs"), "inputs")
+    trigger = entry.get("replacementTrigger")
     return Declaration(components.name_of(entry), inputs, trigger=text(trigger) or _FIRST)
 
 

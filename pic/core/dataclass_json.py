@@ -25,13 +25,15 @@ def restore(kind: type[T], value: object) -> T:
 
 
 def _restored(kind: Any, value: object) -> object:
-    origin, arguments = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    arguments = get_args(kind)
     if origin in (dict, Mapping):
         return {key: _restored(arguments[1], it) for key, it in mapping(value, "a map").items()}
     if origin in (tuple, Sequence):
         return tuple(_restored(arguments[0], it) for it in sequence(value, "a list"))
     if is_dataclass(kind) and isinstance(kind, type):
-        given, hints = mapping(value, kind.__name__), _hints(kind)
+        given = mapping(value, kind.__name__)
+        hints = _hints(kind)
         restored = (it.name for it in fields(kind) if it.metadata.get("restored", True))
         known = (name for name in restored if name in given)
         return kind(**{name: _restored(hints[name], given[name]) for name in known})

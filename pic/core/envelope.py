@@ -11,7 +11,9 @@ from urllib.parse import parse_qsl, urlencode
 
 from pic.core.errors import FailureClass, PicError, TargetError
 
-CLASS, RETRY_AFTER, WAITS_FOR = "class", "retryAfter", "waitsFor"
+CLASS = "class"
+RETRY_AFTER = "retryAfter"
+WAITS_FOR = "waitsFor"
 # The engine puts words of its own before a text, so the fields come last.
 _FIELDS = re.compile(r" \[pic (\w+=[^\s\]]*)\]\s*\Z")
 _CLASSES = "|".join(it.value for it in FailureClass)

@@ -96,7 +96,8 @@ class ManifestError(SettingsError):
     """
 
     def __init__(self, where: str, problem: str) -> None:
-        self.where, self.problem = where, problem
+        self.where = where
+        self.problem = problem
         super().__init__([f"{where}: {problem}"])
 
 

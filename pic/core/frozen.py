@@ -44,14 +44,18 @@ class _LateInit:
 def _init(cls: Any) -> Any:
     """Compile the `__init__` that `dataclass` would, without its slow annotations."""
     scope: dict[str, Any] = {"_MISSING": MISSING}
-    positional, named, lines = list[str](), list[str](), list[str]()
+    positional = list[str]()
+    named = list[str]()
+    lines = list[str]()
     for it in fields(cls):
         name = parameter = value = it.name
         if it.default_factory is not MISSING:
-            scope[f"_of_{name}"], parameter = it.default_factory, f"{name}=_MISSING"
+            scope[f"_of_{name}"] = it.default_factory
+            parameter = f"{name}=_MISSING"
             value = f"_of_{name}()" + (f" if {name} is _MISSING else {name}" if it.init else "")
         elif it.default is not MISSING:
-            scope[f"_of_{name}"], parameter = it.default, f"{name}=_of_{name}"
+            scope[f"_of_{name}"] = it.default
+            parameter = f"{name}=_of_{name}"
             value = name if it.init else f"_of_{name}"
         elif not it.init:
             continue

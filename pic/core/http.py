@@ -374,7 +374,9 @@ class _Deadline(io.RawIOBase):
     """
 
     def __init__(self, raw: Any, sock: socket.socket, seconds: float) -> None:
-        self._raw, self._socket, self._seconds = raw, sock, seconds
+        self._raw = raw
+        self._socket = sock
+        self._seconds = seconds
         self._step = sock.gettimeout() or math.inf
         self._end = time.monotonic() + seconds
 

@@ -35,7 +35,8 @@ def with_commas(text: str) -> str:
 
     A text that is already written so stays as it is, because it may be one name with a comma.
     """
-    listed, plain = items(text), [part.strip() for part in text.split(",")]
+    listed = items(text)
+    plain = [part.strip() for part in text.split(",")]
     is_plain = "\n" not in text and listed == [part for part in plain if part]
     return text if is_plain else ", ".join(listed)
 

@@ -16,7 +16,10 @@ from typing import TextIO, TypeAlias
 
 from pic.core.text import visible
 
-DEBUG, INFO, WARN, ERROR = logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR
+DEBUG = logging.DEBUG
+INFO = logging.INFO
+WARN = logging.WARNING
+ERROR = logging.ERROR
 
 # The names of levels that log collectors know. Python names them WARNING and CRITICAL.
 _NAMES = {logging.WARNING: "WARN", logging.CRITICAL: "ERROR"}

@@ -22,9 +22,11 @@ import signal
 import sys
 import time
 
-PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
+PR_SET_PDEATHSIG = 1
+PR_SET_CHILD_SUBREAPER = 36
 # The time between SIGTERM and SIGKILL, and between one SIGKILL and the next.
-GRACE_SECONDS, REPEAT_SECONDS = 3.0, 0.1
+GRACE_SECONDS = 3.0
+REPEAT_SECONDS = 0.1
 # Blocked, so that `next_end` can wait for both. A handler alone would miss a SIGTERM that arrives
 # just before a blocking waitpid: Python runs handlers between two of its own instructions only.
 WAITED_FOR = (signal.SIGCHLD, signal.SIGTERM)
@@ -39,7 +41,8 @@ PS = "/bin/ps"
 
 def main(arguments: list[str], calls: "SystemCalls") -> None:
     """Run the program and exit with its exit code, or with 128 and the number of its signal."""
-    parent, program = int(arguments[0]), arguments[1:]
+    parent = int(arguments[0])
+    program = arguments[1:]
     # A handler and not SIG_IGN: a program inherits ignored signals, but no handlers.
     signal.signal(signal.SIGINT, lambda *_: None)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
@@ -176,7 +179,8 @@ class PortableCalls(SystemCalls):
 
     def end_all(self, program: int) -> None:
         """End the same processes as `end_children`, with the same signals in the same order."""
-        family, asked = ProcessTree(os.getpid()), {program}
+        family = ProcessTree(os.getpid())
+        asked = {program}
         # Before the program ends: nothing else ties a child in another session to it.
         living = family.among(process_table())
         with contextlib.suppress(ChildProcessError):
@@ -210,7 +214,8 @@ class ProcessTree:
     """
 
     def __init__(self, root: int) -> None:
-        self._root, self._known = root, {root}
+        self._root = root
+        self._known = {root}
 
     def among(self, table: Table) -> dict[int, int]:
         """Return the members in a table, each with its parent, and remember them."""

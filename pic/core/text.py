@@ -91,7 +91,8 @@ def not_filled_in(text: str) -> str:
 
 
 # Two spaces separate columns. A column is never narrower than this, even if the table gets wider.
-GAP, NARROWEST = 2, 8
+GAP = 2
+NARROWEST = 8
 # What tabulate adds to the width of a header.
 MIN_PADDING = 2
 # The columns that are wrapped last, in this order. Their cells have no spaces to break at.

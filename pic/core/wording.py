@@ -30,7 +30,8 @@ from pic.core.remedies import (
 Text = str | Callable[[], str]
 
 # The manifests of a pod set these, so that each of its processes gives the same advice.
-WATCHER_VARIABLE, CHART_VARIABLE = "PIC_WATCHER", "PIC_CHART"
+WATCHER_VARIABLE = "PIC_WATCHER"
+CHART_VARIABLE = "PIC_CHART"
 # Tells the runs of a watcher that its stack has no file, and comes from variables.
 VARIABLES_VARIABLE = "PIC_FROM_VARIABLES"
 # Tells the processes that pic starts under which name the user has started it.

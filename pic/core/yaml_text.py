@@ -114,7 +114,8 @@ def _lines(root: yaml.Node | None) -> dict[KeyPath, int]:
         if isinstance(node, yaml.SequenceNode):
             waiting.extend(((*above, str(at)), item) for at, item in enumerate(node.value))
         for key, value in node.value if isinstance(node, yaml.MappingNode) else ():
-            keys, line = (*above, str(key.value)), key.start_mark.line + 1
+            keys = (*above, str(key.value))
+            line = key.start_mark.line + 1
             if keys in lines:
                 raise YamlError(f"line {line}: the key of line {lines[keys]} is given twice")
             lines[keys] = line

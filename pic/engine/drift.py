@@ -95,7 +95,8 @@ class Drift:
 def find(state: StackState, context: RunContext) -> Drift:
     """Compare the objects and the records of the last deployment with what is live."""
     snapshot = context.snapshot
-    silent, is_blind = context.unread_targets, bool(snapshot.private_unread)
+    silent = context.unread_targets
+    is_blind = bool(snapshot.private_unread)
     compared = {
         name: it
         for name, it in state.resources.items()
@@ -244,7 +245,8 @@ def _object_line(drifted: DriftedObject, kind: HostKind) -> str:
 
 
 def _field(field: FieldChange) -> str:
-    declared, live = shown_value(field.new), shown_value(field.old)
+    declared = shown_value(field.new)
+    live = shown_value(field.old)
     return f"{name_of(field.path)} was deployed as {declared}, and is now {live}"
 
 

@@ -162,7 +162,8 @@ def _find_state(new_engine: NewEngine) -> StackState | None:
     try:
         state = new_engine(Path.cwd(), stack, os.environ).find_state()
     except EngineError as error:
-        state, reason = None, str(error)
+        state = None
+        reason = str(error)
     if state is None:
         pulumi.log.info(f"pic does not look for leftovers that the state does not have: {reason}")
     return state
@@ -188,7 +189,8 @@ def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> No
 
 def _for_operation(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mapping[str, object]]:
     """Return what to declare, and the outputs that differ from those of a whole deployment."""
-    stored, whole = final.state.outputs, EnginePass.deploying(final)
+    stored = final.state.outputs
+    whole = EnginePass.deploying(final)
     if checks.is_refresh:
         # The engine stores what the program of a refresh exports, though it deploys nothing.
         kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}

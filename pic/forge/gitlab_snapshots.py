@@ -92,7 +92,8 @@ class Snapshots:
 def _delete_older(api: ForgeClient, answer: bytes) -> None:
     try:
         upload = json.loads(answer)
-        files, newest = f"packages/{upload['package_id']}/package_files", upload["id"]
+        files = f"packages/{upload['package_id']}/package_files"
+        newest = upload["id"]
     except (ValueError, KeyError) as error:
         raise ForgeError("GitLab did not name the new file") from error
     # The whole list first: a deletion shifts its pages.

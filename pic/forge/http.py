@@ -16,7 +16,8 @@ PAGE = 100
 TIMEOUTS = http.Timeouts(connect=30.0, read=30.0, total=600.0)
 LARGEST = 256 * 2**20
 # How often, and for how many seconds at most, a request waits for a rate limit to end.
-RETRIES, LONGEST_WAIT = 2, 60
+RETRIES = 2
+LONGEST_WAIT = 60
 Json = dict[str, Any]
 
 
@@ -105,11 +106,13 @@ class ForgeClient:
 
     def items(self, path: str, **query: object) -> Iterator[Json]:
         """Yield the items of all pages of a list."""
-        page, size = 1, PAGE
+        page = 1
+        size = PAGE
         while size == PAGE:
             items = self.get(path, **query, per_page=PAGE, page=page)
             yield from items
-            page, size = page + 1, len(items)
+            page = page + 1
+            size = len(items)
 
 
 def _pool(url: str) -> http.Pool:

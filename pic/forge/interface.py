@@ -8,7 +8,8 @@ from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 
 LABEL = "pic-acknowledged"
-REPORT, SNAPSHOT = "comment.md", "snapshot.json"
+REPORT = "comment.md"
+SNAPSHOT = "snapshot.json"
 # The author of a pull request chooses the size of its artifacts.
 LONGEST_REPORT = 1_000_000
 

@@ -23,7 +23,8 @@ _LONGEST_HEAD = 62_000
 # A longer cell may have been shortened, and then the reviewer has not seen the whole change.
 _LONGEST_FACT = 302
 # More text above the table would push it out of sight.
-_LONGEST_LEAD, _MOST_LEAD_LINES = 6_000, 30
+_LONGEST_LEAD = 6_000
+_MOST_LEAD_LINES = 30
 _END = "<!-- pic:report -->"
 _TABLE = f"\n\n{markdown.HEADER}\n"
 _DIGEST = re.compile(r"`([0-9a-f]{16})`$")

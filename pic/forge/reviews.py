@@ -88,13 +88,16 @@ def _show(forge: Forge, stack: str, pull: PullRequest, report: Report) -> str:
     content = report.content.decode("utf-8", "replace")
     is_current = earlier is not None and offer.is_about(earlier.text, stack, pull.commit)
     if content.startswith(offer.marker(stack)):
-        text, remark = offer.comment(stack, pull.commit, content, forge.instead_of_label), ""
+        text = offer.comment(stack, pull.commit, content, forge.instead_of_label)
+        remark = ""
     elif is_current and report.may_be_posted:
         return "unchanged: the review has posted its report itself"
     elif report.failed_run:
-        text, remark = offer.failure(stack, pull.commit, report.failed_run), ": the review failed"
+        text = offer.failure(stack, pull.commit, report.failed_run)
+        remark = ": the review failed"
     elif earlier and not is_current:
-        text, remark = offer.outdated(stack, pull.commit), ": its last commit has no report"
+        text = offer.outdated(stack, pull.commit)
+        remark = ": its last commit has no report"
     else:
         return "not posted: the artifact is not a report of this stack" if content else ""
     if earlier and earlier.text == text:

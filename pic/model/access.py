@@ -16,7 +16,9 @@ from pic.model.pass_through import NO_VALUES, OPTIONS, Option, OptionValues
 from pic.model.rule_kinds import RULE_KINDS, RuleKind
 from pic.model.rule_values import COUNTRIES, is_every_path
 
-ALLOW, DENY, PASS = "allow", "deny", "pass"
+ALLOW = "allow"
+DENY = "deny"
+PASS = "pass"  # noqa: S105 - an action of a rule
 # How far a visitor gets whom a rule concerns, the least first.
 OPENNESS = (DENY, PASS, ALLOW)
 # The login methods with a value from a Secret: their parts of `Access`, and their words.
@@ -204,7 +206,8 @@ class Access:
         """Return a copy with an empty value for each part that only `before` sets."""
         if before is NO_ACCESS:
             return self
-        own, earlier = _parts(self), _parts(before).items()
+        own = _parts(self)
+        earlier = _parts(before).items()
         return _with(self, {part: type(it)() for part, it in earlier if it and part not in own})
 
     def filled_from(self, before: "Access") -> "Access":

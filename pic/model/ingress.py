@@ -55,7 +55,8 @@ class Owner:
     @classmethod
     def of_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple["Owner", ...]:
         """Return the owner that the labels of an object name, if they name one."""
-        name, uid = labels.get(names.NAME_LABEL), labels.get(names.UID_LABEL, "")
+        name = labels.get(names.NAME_LABEL)
+        uid = labels.get(names.UID_LABEL, "")
         kind = labels.get(names.KIND_LABEL, names.INGRESS)
         return (cls(namespace, name, uid, kind),) if name else ()
 

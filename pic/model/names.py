@@ -20,7 +20,8 @@ STACK_LABEL = "pic.ingress.k8s.io/stack"
 STACK_ID_LABEL = "pic.ingress.k8s.io/stack-id"
 BUCKET_LABEL = "pic.ingress.k8s.io/bucket"
 # What a watcher publishes, and what it is given. The value of each label is the stack's name.
-STATUS_LABEL, APPROVAL_LABEL = "pic.ingress.k8s.io/status", "pic.ingress.k8s.io/approval"
+STATUS_LABEL = "pic.ingress.k8s.io/status"
+APPROVAL_LABEL = "pic.ingress.k8s.io/approval"
 BUCKET_TYPE = "kubernetes:core/v1:ConfigMap"
 UID_LABEL = "pic.ingress.k8s.io/uid"
 NAME_LABEL = "pic.ingress.k8s.io/name"
@@ -31,13 +32,16 @@ NAMESPACE_LABEL = "pic.ingress.k8s.io/namespace"
 REPAIRS_ANNOTATION = "pic.ingress.k8s.io/repairs"
 # The annotations that ask for DNS records, and the one in which pic lists those that it has made.
 DNS_PREFIX = "pihole.io/"
-DNS_REGISTER, DNS_MANAGED_HOSTS = f"{DNS_PREFIX}register", f"{DNS_PREFIX}managed-hosts"
+DNS_REGISTER = f"{DNS_PREFIX}register"
+DNS_MANAGED_HOSTS = f"{DNS_PREFIX}managed-hosts"
 # The field manager under which pic writes the address of an Ingress.
 STATUS_MANAGER = "pic-status"
 # The labels that the Go controller sets as well. pic recognises the objects to adopt by them.
 SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 
-INGRESS, HTTP_ROUTE, GATEWAY = "Ingress", "HTTPRoute", "Gateway"
+INGRESS = "Ingress"
+HTTP_ROUTE = "HTTPRoute"
+GATEWAY = "Gateway"
 # It asks for ports, where the others ask for hosts.
 SERVICE = "Service"
 # The end of the name that a review of files gives the Service which a Gateway will get.

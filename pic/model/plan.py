@@ -50,7 +50,8 @@ from pic.model.unused import Unused
 from pic.model.writes import Writes
 
 # As in `pic:targets`: the targets whose contents a snapshot has fields for.
-PANGOLIN_API, PIHOLE = "pangolin-api", "pihole"
+PANGOLIN_API = "pangolin-api"
+PIHOLE = "pihole"
 
 
 @frozen
@@ -151,7 +152,8 @@ OBJECT = "object"
 # Its property that counts the updates in which the engine alone would see no change.
 REPAIRS = "repairs"
 # Its output with the id of each lock that pic wrote, and its input while it stops being private.
-LOCK_IDS, WAS_PRIVATE = "lockIds", "wasPrivate"
+LOCK_IDS = "lockIds"
+WAS_PRIVATE = "wasPrivate"
 # Its output from the import of what others made until the first update that succeeds.
 UNCLAIMED = "unclaimed"
 # The input of its provider without which that reaches no cluster.
@@ -242,13 +244,16 @@ class Spec:
     @property
     def policy(self) -> AccessPolicy:
         """Who gets in by what it declares."""
-        sso, blocked = bool(self.http.sso), bool(self.http.block_access)
+        sso = bool(self.http.sso)
+        blocked = bool(self.http.block_access)
         # In the CRD, an absent `enabled` means true.
         return declared(self.access, sso=sso, blocked=blocked, enabled=self.enabled is not False)
 
     def with_policy(self, policy: AccessPolicy) -> "Spec":
         """Return the same, declaring the parts that a policy manages. Its visibility stays."""
-        has, http, access = self.policy, self.http, policy.into(self.access)
+        has = self.policy
+        http = self.http
+        access = policy.into(self.access)
         # A switch that is absent stays so while it is off.
         if policy.sso != has.sso:
             http = replace(http, sso=policy.sso)

@@ -6,7 +6,8 @@ The register, the state and all reports know a port by a name in place of a host
 
 from typing import TYPE_CHECKING, NamedTuple
 
-TCP, UDP = "tcp", "udp"
+TCP = "tcp"
+UDP = "udp"
 
 
 class Port(NamedTuple):

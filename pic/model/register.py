@@ -27,7 +27,8 @@ BUCKETS = "0123456789abcdef"
 ORGANISATION = "org"
 # The marks of an entry whose source has not arrived since a rebuild. With the first, pic has only
 # found the host or the record with its marker. With the second, the entry is from the old cluster.
-INFERRED, AWAITED = "inferred", "awaited"
+INFERRED = "inferred"
+AWAITED = "awaited"
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 
 
@@ -200,7 +201,8 @@ class HostEntry(HostOrPort):
     def policy(self) -> AccessPolicy:
         """Who got in, also by what others had set."""
         others = self.unmanaged
-        sso, blocked = self.sso or others.sso, self.block_access or others.blocked
+        sso = self.sso or others.sso
+        blocked = self.block_access or others.blocked
         return declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled).filled_from(
             others
         )

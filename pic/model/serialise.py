@@ -50,7 +50,8 @@ def spec(value: Spec) -> Json:
 
 def target(value: Backend) -> Json:
     """Return a backend as an entry of `spec.targets`. A check that is switched off is absent."""
-    result, check = route_json(value), value.health
+    result = route_json(value)
+    check = value.health
     if check and check.enabled:
         what = {"path": check.path} if check.mode == "http" else {"mode": check.mode}
         numbers = {"interval": check.interval, "port": check.port, "status": check.status}

@@ -12,7 +12,9 @@ from pic.model.access import LOCKS
 from pic.model.policy import LOGINS, MEMBERS, SECRETS, AccessLevel, AccessPolicy, Part
 
 # Digests are made of tokens, so no token may ever change.
-LOGIN, BLOCK, SSO_ADDED = "login", "access block", "sso added"
+LOGIN = "login"
+BLOCK = "access block"
+SSO_ADDED = "sso added"
 _NOUNS = {Part.ROLES: "role", Part.USERS: "user", Part.EMAILS: "email"}
 
 

@@ -12,7 +12,8 @@ from pic.core.component_wording import Package
 from pic.core.json_values import Raw
 from pic.settings.fields import FIELDS, Settings
 
-HOST, GATEWAY = "pic:index:Host", "pic:index:Gateway"
+HOST = "pic:index:Host"
+GATEWAY = "pic:index:Gateway"
 CONTROLLER = "pic:index:Controller"
 _STRING = {"type": "string"}
 _STRINGS = {"type": "array", "items": _STRING}

@@ -21,7 +21,9 @@ class Secrets:
     """
 
     def __init__(self, kubeconfig: str, context: str, environment: Mapping[str, str]) -> None:
-        self._kubeconfig, self._context, self._environment = kubeconfig, context, environment
+        self._kubeconfig = kubeconfig
+        self._context = context
+        self._environment = environment
         self._lock = Lock()
         self._transport: connection.Transport | None = None
 

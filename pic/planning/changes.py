@@ -95,7 +95,8 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
         return RecordChanges(planned_count=len(planned))
     # Pi-hole keeps its records in a plain list, so the same line may occur twice.
     unique = set(markers.managed_records(live, set(map(record_id, planned))))
-    ours, ordered = sorted(unique, key=RECORD_ORDER), sorted(planned, key=RECORD_ORDER)
+    ours = sorted(unique, key=RECORD_ORDER)
+    ordered = sorted(planned, key=RECORD_ORDER)
     by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
     for record in ours:
         by_key.setdefault(record.key, []).append(record)

@@ -93,7 +93,8 @@ class _PlannedHosts:
     """Looks up how much a plan has to know about each live resource of the stack."""
 
     def __init__(self, plan: Plan, memory: Memory) -> None:
-        self._plan, self._memory = plan, memory
+        self._plan = plan
+        self._memory = memory
         self._interned_access: dict[Access, Access] = {}
         self._resources = {it.host: it for it in plan.resources}
         # The digest of a widening covers protection that Pangolin's list does not show.

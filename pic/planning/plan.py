@@ -63,7 +63,8 @@ def decide(
     request: PlanRequest, planners: Sequence[Planner], log: NoticeLog
 ) -> tuple[Desired, Plan]:
     """Return the desired state of all targets, and the plan that the guard makes of it."""
-    snapshot, settings = request.snapshot, request.settings
+    snapshot = request.snapshot
+    settings = request.settings
     # Notices about the input itself: namespaces, manifest files and the host of Pangolin's API.
     log.put(*unused.missing_namespaces(snapshot, settings))
     log.put(*files.notices(snapshot.files), *api_host.notices(request))

@@ -71,7 +71,8 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
     has_who = review is None and any(row.who for row in shown.rows)
     if has_who:
         columns = (columns[0], _WHO, *columns[2:])
-    style, script = asset("page.css"), asset("page.js")
+    style = asset("page.css")
+    script = asset("page.js")
     return _template().render(
         policy=_policy(style, script),
         style=_trusted(style),
@@ -101,7 +102,8 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
 
 def render_review(review: Review) -> str:
     """Return a review as a page with all its rows, and every host below them."""
-    explainer, everything = review.explainer, review.all_sources
+    explainer = review.explainer
+    everything = review.all_sources
     rows = exposure.rows(explainer, everything=everything) if explainer else ()
     shown = ExposureReport(
         f"Changes to stack {review.stack}{': refused' if review.refusals else ''}",

@@ -45,7 +45,8 @@ class Comparison:
     @property
     def review(self) -> Review:
         """The review of the changes, with the guard's refusals and only the branch's notices."""
-        changes, settings = self.context.changes, self.context.settings
+        changes = self.context.changes
+        settings = self.context.settings
         review = reviews.build(
             StackRef(PROJECT, self.stack),
             self.context.plan,

@@ -130,10 +130,13 @@ def explainer(context: RunContext, next_run: RunContext | None = None) -> Explai
         next_run: The context of the next `pic up`, if that reads fewer details than `context`.
             Explanations offer only the digests that this run would accept.
     """
-    log, memory = context.log, context.memory
+    log = context.log
+    memory = context.memory
     if not isinstance(log, FullDecisionLog):
         raise TypeError("only a FullDecisionLog can explain a plan")
-    snapshot, plan, changes = context.snapshot, context.plan, context.changes
+    snapshot = context.snapshot
+    plan = context.plan
+    changes = context.changes
     failing = (it for it in records.rows(context) if it.state == ReadyState.ERROR)
     errors = {(it.host, it.family): it.message for it in failing}
     hosts = memory.register.hosts

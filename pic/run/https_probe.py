@@ -21,7 +21,8 @@ from pic.core.frozen import frozen
 from pic.model.policy import AccessLevel
 from pic.model.problems import HostProblem, Link, ReadyState, Risk
 
-MOST_HOSTS, AT_ONCE = 100, 8
+MOST_HOSTS = 100
+AT_ONCE = 8
 TIMEOUTS = http.Timeouts(connect=5.0, read=5.0, total=10.0)
 NOT_ASKED = "not asked"
 NO_TRAFFIC = "not asked: pic sends nothing to a port"
@@ -36,7 +37,8 @@ _GATEWAY_ERRORS = (502, 503, 504)
 _BASIC_LOGIN_CHALLENGE = 'Basic realm="pangolin"'
 # To get a certificate for a private host, the proxy serves a page with this title there
 # (siteResourceAlias.ts of Pangolin).
-_PLACEHOLDER, _MOST_PAGE_BYTES = b">Private Placeholder", 256 * 1024
+_PLACEHOLDER = b">Private Placeholder"
+_MOST_PAGE_BYTES = 256 * 1024
 
 Read = Callable[[], StatusReport]
 Ask = Callable[[str, str], "ProbeResult"]

@@ -74,7 +74,8 @@ def run(
     """
     settings = request.settings({})
     org = organisation.read(settings, request.environment, progress)
-    rows, unread = org.published.resources, dict(org.unread)
+    rows = org.published.resources
+    unread = dict(org.unread)
     named_sites = listed_sites(request.sites) if request.sites else ()
     if "sites" not in unread:
         _check_sites(org.published, named_sites)
@@ -176,8 +177,12 @@ class _Proof:
         objects: Objects,
         sites: Collection[int],
     ) -> None:
-        self._request, self._org, self._transport = request, org, transport
-        self._objects, self._sites, self._settings = objects, sites, request.settings({})
+        self._request = request
+        self._org = org
+        self._transport = transport
+        self._objects = objects
+        self._sites = sites
+        self._settings = request.settings({})
         self._entries: dict[int, Entry] = {}
         self._proposals: dict[int, ProposedMove] = {}
 
@@ -210,7 +215,8 @@ class _Proof:
         while proposed := self._proposals.values():
             settings = needed_settings.of(proposed, self._settings, before.values())
             context = self._plan(settings)
-            after, hosts = _desired(context), {it.host for it in proposed}
+            after = _desired(context)
+            hosts = {it.host for it in proposed}
             others = sorted((before.keys() | after.keys()) - hosts)
             changed = [it for it in others if before.get(it) != after.get(it)]
             proved = self._prove(Trial(context.plan, context.snapshot, self._sites), after, changed)
@@ -239,7 +245,9 @@ class _Proof:
 
         `changed` has the hosts without a proposal that the plan would expose, change or remove.
         """
-        edits, proved, failed = {it.host: it.edits for it in self._proposals.values()}, {}, {}
+        edits = {it.host: it.edits for it in self._proposals.values()}
+        proved = {}
+        failed = {}
         for number, proposal in self._proposals.items():
             asked = desired.get(proposal.host)
             try:

@@ -34,7 +34,8 @@ class Poller:
     """
 
     def __init__(self, context: RunContext, mode: ReadMode = ReadMode.REPORT) -> None:
-        self._context, self._mode = context, mode
+        self._context = context
+        self._mode = mode
         self._reusable_readings: Mapping[ResourceId, HostReading] = {}
 
     def read(self) -> StatusReport:

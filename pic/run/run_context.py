@@ -249,7 +249,8 @@ def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading
 
     The plan stays the same, and nothing is read.
     """
-    snapshot, settings = context.snapshot, context.settings
+    snapshot = context.snapshot
+    settings = context.settings
     if snapshot.published is None or snapshot.published.readings == readings:
         return context
     snapshot = replace(snapshot, published=replace(snapshot.published, readings=readings))
@@ -273,7 +274,8 @@ def list_published(context: RunContext) -> Sequence[PublicResource]:
     Raises:
         TargetError: Pangolin does not answer.
     """
-    settings, environment = context.settings, context.detail_reader.environment or {}
+    settings = context.settings
+    environment = context.detail_reader.environment or {}
     return targets.of_hosts(settings).exposed(context.snapshot, settings, environment)
 
 

@@ -40,7 +40,8 @@ class Sources:
         """
         if not self.offline:
             return self.proposed(settings)[0]
-        paths, options = self.branch.manifests, self.branch.options
+        paths = self.branch.manifests
+        options = self.branch.options
         return Reading(offline_snapshot(paths, settings, options, complete=self.complete))
 
     def proposed(self, settings: Settings) -> tuple[Reading, Proposal, RawSnapshot]:
@@ -53,7 +54,8 @@ class Sources:
         if self.snapshot:
             from pic.snapshot import snapshot_file  # noqa: PLC0415 - it imports every target
 
-            transport, detail_reader = readers.NO_CLUSTER, readers.NO_DETAIL_READER
+            transport = readers.NO_CLUSTER
+            detail_reader = readers.NO_DETAIL_READER
             unchanged = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
             # Add the address of Pulumi's state backend, which the job that wrote the file may not
             # have known.

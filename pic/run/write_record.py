@@ -51,7 +51,8 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
         keeps_reasons: Whether to keep the reasons of these hosts' earlier failures. False suits a
             plain `pulumi up`: it may never call `end`, and an old reason would then look new.
     """
-    memory, changes = context.memory, context.changes
+    memory = context.memory
+    changes = context.changes
     to_clear_by_host = {it.host: _access_to_clear(it, memory) for it in changes.written}
     writes = memory.writes
     # A write can give a lock a new id, so the known ids of these resources are dropped.
@@ -124,7 +125,8 @@ def end(
         warn: Gets a message if the record cannot be written.
         is_whole: Whether the run has tried every change.
     """
-    changes, done = context.changes, set(done).difference(failed)
+    changes = context.changes
+    done = set(done).difference(failed)
     # A run that has read every target and tried every change replaces all earlier failures.
     earlier_failures = {} if is_whole and not changes.unread else _earlier_failures(context, done)
     writes = context.memory.writes
@@ -153,7 +155,8 @@ def _still_unconfirmed(
         wrote_register: Whether the engine has written the planned register.
     """
     memory = context.memory
-    writes, changing = memory.writes, context.changes.names
+    writes = memory.writes
+    changing = context.changes.names
     planned = {it.host: it for it in context.plan.resources}
     # The live hosts that are ours, or that this run takes over.
     lives = {it.host: it for it in context.snapshot.live if memory.kind_of(it) in USABLE}
@@ -162,7 +165,8 @@ def _still_unconfirmed(
 
     def is_unconfirmed(host: str) -> bool:
         """Say whether the live host may still differ from its entry in the register."""
-        resource, live = planned.get(host), lives.get(host)
+        resource = planned.get(host)
+        live = lives.get(host)
         # A setting that an earlier write had to clear, such as a password, may still be set.
         if (
             resource
@@ -247,8 +251,10 @@ def _store_if_changed(
     `reasons` says why changes have failed, by host or record. Nothing is stored for a stack without
     a register. If storing fails, `warn` is told and the context is returned unchanged.
     """
-    snapshot, label = context.snapshot, context.config.label
-    before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)
+    snapshot = context.snapshot
+    label = context.config.label
+    before = snapshot.writes.get(label, NO_WRITES)
+    writes = replace(writes, is_stored=True)
     same_writes = writes == replace(before, is_stored=True)
     is_same = same_writes and reasons == snapshot.failures.get(label, {})
     # `is_stored` is false if part of the record came from Pulumi's state. Such a record is stored
@@ -284,7 +290,8 @@ def post_events(context: RunContext, failed: Mapping[str, str], warn: Warn = LOG
 
 def _store(context: RunContext, failed: Mapping[str, str], writes: Writes) -> None:
     """Apply the ConfigMap of the record of writes, or delete it if the record is empty."""
-    namespace, label = register_namespace(context.settings), context.config.label
+    namespace = register_namespace(context.settings)
+    label = context.config.label
     name = names.register_name(label.removeprefix(f"{PROJECT}."), failures.BUCKET)
     path = f"{CORE}/namespaces/{namespace}/configmaps/{name}"
     if failed or writes != NO_WRITES:

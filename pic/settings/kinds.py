@@ -15,17 +15,31 @@ from pic.model.plan import VERSION
 from pic.settings.fields import OWN_NAMESPACE, GatewayTarget
 from pic.settings.parse import Settings
 
-NETWORKING, PANGOLIN = "networking.k8s.io", "tunnel.pangolin.io"
-INGRESS, INGRESS_CLASS, SERVICE = names.INGRESS, "IngressClass", "Service"
-HTTP_ROUTE, GATEWAY = names.HTTP_ROUTE, names.GATEWAY
-LISTENER_SET, GRANT = "ListenerSet", "ReferenceGrant"
-TUNNEL, ORGANIZATION, RESOURCE = "PangolinTunnel", "PangolinOrganization", "PangolinResource"
+NETWORKING = "networking.k8s.io"
+PANGOLIN = "tunnel.pangolin.io"
+INGRESS = names.INGRESS
+INGRESS_CLASS = "IngressClass"
+SERVICE = "Service"
+HTTP_ROUTE = names.HTTP_ROUTE
+GATEWAY = names.GATEWAY
+LISTENER_SET = "ListenerSet"
+GRANT = "ReferenceGrant"
+TUNNEL = "PangolinTunnel"
+ORGANIZATION = "PangolinOrganization"
+RESOURCE = "PangolinResource"
 NAMESPACE = "Namespace"
-TRAEFIK, ENVOY = "traefik.io", "gateway.envoyproxy.io"
-MIDDLEWARE, INGRESS_ROUTE, TRAEFIK_SERVICE = "Middleware", "IngressRoute", "TraefikService"
-GATEWAY_CLASS, TLS_POLICY, ISTIO_POLICY = "GatewayClass", "BackendTLSPolicy", "AuthorizationPolicy"
-POLICY, CLIENT_POLICY = "SecurityPolicy", "ClientTrafficPolicy"
-EXTENSION_POLICY, PATCH_POLICY = "EnvoyExtensionPolicy", "EnvoyPatchPolicy"
+TRAEFIK = "traefik.io"
+ENVOY = "gateway.envoyproxy.io"
+MIDDLEWARE = "Middleware"
+INGRESS_ROUTE = "IngressRoute"
+TRAEFIK_SERVICE = "TraefikService"
+GATEWAY_CLASS = "GatewayClass"
+TLS_POLICY = "BackendTLSPolicy"
+ISTIO_POLICY = "AuthorizationPolicy"
+POLICY = "SecurityPolicy"
+CLIENT_POLICY = "ClientTrafficPolicy"
+EXTENSION_POLICY = "EnvoyExtensionPolicy"
+PATCH_POLICY = "EnvoyPatchPolicy"
 # The fields of a SecurityPolicy with which Envoy itself asks for credentials, at any address.
 POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "jwt", "oidc")
 # The types of Middleware that ask for a password, and those that treat all visitors alike.

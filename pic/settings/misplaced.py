@@ -122,7 +122,8 @@ def _is_secret(value: object) -> bool:
 
 def _parts(top: KeyPath, value: object) -> Iterator[tuple[KeyPath, object]]:
     """Yield a value and all that it holds, with their places. Aliases count once."""
-    waiting, seen = [(top, value)], set()
+    waiting = [(top, value)]
+    seen = set()
     while waiting:
         path, part = waiting.pop()
         yield path, part

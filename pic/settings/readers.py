@@ -26,7 +26,8 @@ Reader = Callable[[object], T]
 LONGEST_DESCRIPTION = 80
 # The largest number that the pattern below accepts: nine digits.
 LARGEST = 999_999_999
-SHORTEST_DURATION, LONGEST_DURATION = 1, 30 * 24 * 3600  # seconds
+SHORTEST_DURATION = 1  # seconds
+LONGEST_DURATION = 30 * 24 * 3600  # seconds
 
 BOOLEAN_WORDS = {
     **dict.fromkeys(("true", "yes", "on", "1"), True),

@@ -19,10 +19,13 @@ from pic.model.writes import NO_WRITES, Writes, only_empty
 from pic.snapshot.register import data_of, decoded, labelled
 
 BUCKET = "failed"
-_KEY, _WRITES = "failures", "writes"
+_KEY = "failures"
+_WRITES = "writes"
 # A ConfigMap holds 1 MiB. The reasons get up to 400 KB of it, the hosts 150, and the locks 480.
-MOST, LONGEST = 500, 500
-MOST_HOST_BYTES, MOST_LOCKED = 150_000, 10_000
+MOST = 500
+LONGEST = 500
+MOST_HOST_BYTES = 150_000
+MOST_LOCKED = 10_000
 
 
 def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
@@ -64,9 +67,11 @@ def _writes(content: Raw) -> Writes:
 
 def fitted(writes: Writes) -> Writes:
     """Return as much of a record as the ConfigMap holds. Hosts that end something come first."""
-    hosts, is_all = dict(writes.unconfirmed), writes.is_all
+    hosts = dict(writes.unconfirmed)
+    is_all = writes.is_all
     if _size(hosts) > MOST_HOST_BYTES:
-        hosts, is_all = {host: it for host, it in hosts.items() if it != NO_ACCESS}, True
+        hosts = {host: it for host, it in hosts.items() if it != NO_ACCESS}
+        is_all = True
     if _size(hosts) > MOST_HOST_BYTES:
         hosts = {}
     lock_ids = dict(islice(sorted(writes.lock_ids.items()), MOST_LOCKED))
@@ -86,7 +91,8 @@ def config_map(
 ) -> Raw:
     """Return the ConfigMap for the failures and the writes of the stack with this label."""
     noted = {host: failures[host][:LONGEST] for host in sorted(failures)[:MOST]}
-    writes, lock_ids = fitted(writes), dict[str, dict[str, int]]()
+    writes = fitted(writes)
+    lock_ids = dict[str, dict[str, int]]()
     for resource, ids in writes.lock_ids.items():
         for lock, number in ids.items():
             lock_ids.setdefault(lock, {})[str(resource)] = number

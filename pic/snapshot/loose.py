@@ -45,7 +45,8 @@ def texts_in(value: object) -> Iterator[str]:
 
 def _all_in(value: object) -> Iterator[object]:
     # A stack instead of recursion: the depth comes from the file.
-    waiting, seen = [value], set[int]()
+    waiting = [value]
+    seen = set[int]()
     while waiting:
         item = waiting.pop()
         if id(item) in seen:
@@ -82,5 +83,6 @@ def listed_kind(body: Raw) -> Kind | None:
 
 def kind_of(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:
     """Return the kind that a reference names, with its API group if that is not the usual one."""
-    kind, named = text(reference.get("kind")) or default, reference.get("group")
+    kind = text(reference.get("kind")) or default
+    named = reference.get("group")
     return kind if named in (None, group) else f"{kind}.{text(named) or 'core'}"

@@ -49,7 +49,8 @@ def selectors(neighbours: Mapping[str, str]) -> tuple[str, str]:
     Label and id must both be a neighbour's: a namesake may have its register elsewhere, and a copy
     of a stack file has the same id.
     """
-    stacks, ids = ",".join(neighbours), ",".join(sorted(set(neighbours.values())))
+    stacks = ",".join(neighbours)
+    ids = ",".join(sorted(set(neighbours.values())))
     return (
         f"{names.STACK_LABEL} notin ({stacks})",
         f"{names.STACK_LABEL} in ({stacks}),{names.STACK_ID_LABEL} notin ({ids})",

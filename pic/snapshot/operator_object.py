@@ -38,14 +38,16 @@ class OperatorObject(LiveResource):
                     yield FieldChange(f"metadata.labels.{label}", self.labels.get(label), value)
         if resource.owners == self.owners:
             return
-        planned_owners, live_owners = _owner_references(resource), _owner_references(self)
+        planned_owners = _owner_references(resource)
+        live_owners = _owner_references(self)
         if planned_owners != live_owners:
             yield FieldChange("metadata.ownerReferences", live_owners, planned_owners)
 
     @property
     def held_spec(self) -> Spec:
         """The live fields that pic owns. To declare the others would make pic their owner."""
-        spec, owned = super(OperatorObject, self).held_spec, self.owned  # noqa: UP008 - has slots
+        spec = super(OperatorObject, self).held_spec  # noqa: UP008 - has slots
+        owned = self.owned
         http = spec.http
         # A tenant may have written another namespace's host into it. pic never declares that host.
         if public_host(spec, self.host) != self.host:
@@ -70,7 +72,8 @@ class OperatorObject(LiveResource):
     @property
     def declared_tunnel(self) -> TunnelRef | None:
         """The part of `tunnelRef` that pic owns; None if it owns none."""
-        owned, tunnel = self.owned, self.spec.tunnel
+        owned = self.owned
+        tunnel = self.spec.tunnel
         if not owned or "tunnelRef.namespace" in owned:
             return tunnel
         return TunnelRef(tunnel.name) if tunnel and "tunnelRef" in owned else None
@@ -108,7 +111,8 @@ def public_host(spec: Spec, full_domain: str) -> str:
 
     A spec may name only a subdomain; the operator then adds the organisation's domain.
     """
-    domain, subdomain = spec.http.domain_name, spec.http.subdomain
+    domain = spec.http.domain_name
+    subdomain = spec.http.subdomain
     host = f"{subdomain}.{domain}" if subdomain and domain else domain
     try:
         return names.normalise(host or full_domain)

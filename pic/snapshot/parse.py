@@ -77,7 +77,8 @@ def identity(body: Raw, *, namespaced: bool = True) -> tuple[str, str]:
         MalformedError: One of them is not a legal name in Kubernetes.
     """
     metadata = map_field(body, "metadata")
-    name, namespace = metadata.get("name"), metadata.get("namespace")
+    name = metadata.get("name")
+    namespace = metadata.get("namespace")
     if not isinstance(name, str) or not names.is_object_name(name):
         raise _illegal("metadata.name", name, "-.")
     if not namespaced:
@@ -105,7 +106,8 @@ def ingress(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    head, spec = source(body, names.INGRESS), map_field(body, "spec")
+    head = source(body, names.INGRESS)
+    spec = map_field(body, "spec")
     rules = list_field(spec, "spec.rules")
     # The API server of version v1 refuses what only v1beta1 has. Kubernetes 1.22 removed v1beta1,
     # but files still use it. Objects in a listing bear no version.
@@ -236,7 +238,8 @@ def _backend(value: object, where: str, *, strict: bool) -> IngressBackend | Non
 
 def _port(value: object, where: str) -> int | str | None:
     body = mapping(value, f"{where}.service.port")
-    number, name = body.get("number"), body.get("name")
+    number = body.get("number")
+    name = body.get("name")
     # The API server allows only one of them, so a file with both names no port.
     if number is not None and name:
         return None
@@ -341,7 +344,8 @@ def tunnel(body: Raw) -> Tunnel:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
     namespace, name = identity(body)
-    spec, status = map_field(body, "spec"), map_field(body, "status")
+    spec = map_field(body, "spec")
+    status = map_field(body, "status")
     ref = map_field(spec, "spec.organizationRef")
     key = (text(ref.get("namespace")) or namespace, text(ref.get("name")))
     return Tunnel(namespace, name, key if key[1] else None, text(status.get("status")))

@@ -166,7 +166,8 @@ def _with_misplaced(inner: Projection) -> Projection:
     """Return a projection that also keeps which annotations of ours an object has."""
 
     def project(value: object) -> object:
-        projected, guards = inner(value), misplaced.keys(value)
+        projected = inner(value)
+        guards = misplaced.keys(value)
         written = part(value, "metadata", "annotations")
         guards |= {
             key: _meaning(key, written[key]) for key in sorted(filter(unused.is_our_key, written))

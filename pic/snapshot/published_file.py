@@ -194,6 +194,7 @@ def _read_resource(value: object) -> PublicResource:
 
 
 def _target(row: Sequence[object]) -> PublicTarget:
-    ip, health = text(row[0]), text(row[4])
+    ip = text(row[0])
+    health = text(row[4])
     ids = (_number(row[1]), _number(row[2]))
     return PublicTarget(ip, *ids, row[3] is True, health)

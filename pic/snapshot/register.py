@@ -111,7 +111,8 @@ class _Entries(Mapping[str, T]):
     """Entries that are decoded one by one. To iterate or to count them decodes all."""
 
     def __init__(self, find: Callable[[str], T | None], keys: Callable[[], Iterable[str]]) -> None:
-        self._find, self._keys = find, keys
+        self._find = find
+        self._keys = keys
 
     def get(self, key: str, default: Any = None) -> Any:
         # Nearly every lookup misses, and an exception for each would take time.
@@ -199,7 +200,8 @@ def _with_bucket(register: Register, digit: str, body: Raw) -> Register:
     try:
         data = data_of(body)
         head = decoded(data.get(HEAD))
-        bucket, packed = _bucket(head), bucket_data.unpacked(head)
+        bucket = _bucket(head)
+        packed = bucket_data.unpacked(head)
         # A host is in its own bucket, or someone else has written it.
         keys = {bucket_data.host_of(key): key for key in data}
         values = {host: decoded(data[keys[host]]) for host in keys if _belongs(host, digit)}
@@ -235,14 +237,16 @@ def decoded(value: object) -> Raw:
 
 
 def _bucket(head: Raw) -> Bucket:
-    serial, pihole = integer(head.get("serial")) or 0, text(head.get("pihole"))
+    serial = integer(head.get("serial")) or 0
+    pihole = text(head.get("pihole"))
     return Bucket(text(head.get("stack")), text(head.get("cluster")), serial, pihole)
 
 
 def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
     if "namespace" not in value:
         return
-    namespace, source = text(value["namespace"]), text(value.get("source"))
+    namespace = text(value["namespace"])
+    source = text(value.get("source"))
     yield HostEntry(
         host,
         namespace,

@@ -229,7 +229,8 @@ def _decoded(where: str, data: str | bytes) -> Raw:
 
 def _with_register(content: Raw, settings: Settings) -> Raw:
     """Give a file of the first release, which has no time, the register that it had: none yet."""
-    listings, objects = content.get("listings"), content.get("objects")
+    listings = content.get("listings")
+    objects = content.get("objects")
     wanted = [name for name in listing_names(settings) if name.startswith("configmaps")]
     if "now" in content or not isinstance(listings, list) or not isinstance(objects, dict):
         return content
@@ -244,7 +245,8 @@ def _check_settings(content: Raw, settings: Settings) -> None:
         raise MalformedError("listings is not a list of strings")
     # A snapshot with more than a run reads is refused too: objects of other namespaces could claim
     # hosts.
-    written, needed = set(listings), set(listing_names(settings))
+    written = set(listings)
+    needed = set(listing_names(settings))
     differences = [
         *(f"lacks {name}" for name in sorted(needed - written)),
         *(f"also has {name}" for name in sorted(written - needed)),
@@ -257,7 +259,8 @@ def _check_settings(content: Raw, settings: Settings) -> None:
 
 
 def _target_differences(content: Raw, settings: Settings) -> Iterator[str]:
-    written, needed = "records" in content, settings.capabilities.records
+    written = "records" in content
+    needed = settings.capabilities.records
     if written != needed:
         yield f"{'also has' if written else 'lacks'} the records of Pi-hole"
     if ("pangolin" in content) != settings.capabilities.direct:
@@ -309,7 +312,8 @@ def _unanswered(value: object) -> Unanswered | None:
     if value is None:
         return None
     why = value if isinstance(value, dict) else {}
-    url, problem = why.get("url"), why.get("problem")
+    url = why.get("url")
+    problem = why.get("problem")
     if not isinstance(url, str) or not isinstance(problem, str):
         raise MalformedError("unanswered is not a map with url, problem")
     return Unanswered(url, PiholeError(problem))

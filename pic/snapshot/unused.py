@@ -78,9 +78,11 @@ def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
         namespace: Its namespace, if it names none.
         origin: Its file and line.
     """
-    kind, group = text(body.get("kind")), group_of(body)
+    kind = text(body.get("kind"))
+    group = group_of(body)
     is_known = kind in BY_NAME and BY_NAME[kind].is_in(group)
-    keys, is_route = our_keys(body), kind in _ROUTES.get(group, ())
+    keys = our_keys(body)
+    is_route = kind in _ROUTES.get(group, ())
     class_name = class_of(body) if kind == names.INGRESS or is_route or not is_known else ""
     if is_known and kind == names.SERVICE and any(map(names.is_port_list, keys)):
         # It is a source of ports, and gets the notices of one.
@@ -98,5 +100,6 @@ def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
     shown = f"{kind}.{group}" if kind in BY_NAME and not is_known else kind
     about = Ref(shown, namespace, name_of(body))
     if enabled in annotations.FALSE:
-        class_name, parents = "", ()
+        class_name = ""
+        parents = ()
     return Unused(about, keys, class_name, parents, is_route, origin)

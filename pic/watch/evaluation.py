@@ -157,7 +157,9 @@ class Evaluator:
         of_operator = listing.read_objects_of_operator(self.transport, settings)
         # Planning depends on all of it, so a change needs a new plan.
         if (cluster, of_operator) != (self._cluster, self._of_operator):
-            self._cluster, self._of_operator, self._evaluation = cluster, of_operator, None
+            self._cluster = cluster
+            self._of_operator = of_operator
+            self._evaluation = None
         # Nothing in the store shows that the register was lost, or what neighbours have changed.
         if self._evaluation and listing.read_register(self.transport, settings) != self._register:
             self._evaluation = None
@@ -166,7 +168,8 @@ class Evaluator:
     def acknowledge(self, digests: str) -> None:
         """Plan from now on with these digests in place of `pic:acknowledge`."""
         settings = replace(self.config.settings, acknowledge=digests)
-        self.config, self._evaluation = replace(self.config, settings=settings), None
+        self.config = replace(self.config, settings=settings)
+        self._evaluation = None
 
     @property
     def awaited_secrets(self) -> list[tuple[str, str]]:
@@ -230,7 +233,8 @@ class Evaluator:
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
         raw = neighbours.marked(raw, self.config.settings)
-        read_options, recent = ReadOptions(ReadMode.WATCH), self.audit.recent
+        read_options = ReadOptions(ReadMode.WATCH)
+        recent = self.audit.recent
         detail_reader = DetailReader(
             self.environment, self.timeouts, read_options, recent, deploys=True
         )
@@ -240,8 +244,10 @@ class Evaluator:
         protecting = None
         if guard.may_add_protection(context.changes, context.settings):
             protecting = only_protection(context)
-        self._evaluation, self._version = _evaluation(context, protecting), version
-        self._next_change, self._sites = context.plan.next_change, sites.used(context)
+        self._evaluation = _evaluation(context, protecting)
+        self._version = version
+        self._next_change = context.plan.next_change
+        self._sites = sites.used(context)
         self.found = findings.of(compared.observed)
         self.audit.planned(compared, self.found.errors, protecting)
         self._secrets = dict(context.snapshot.secrets)
@@ -311,7 +317,8 @@ def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluatio
     work = _work(context, stale, deployment)
     closes = False
     if protecting:
-        work, closes = _work(protecting, (), deployment), bool(protecting.changes)
+        work = _work(protecting, (), deployment)
+        closes = bool(protecting.changes)
     return Evaluation(
         EvaluationResult(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),
         removals if refusals else 0,

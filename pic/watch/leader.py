@@ -198,7 +198,8 @@ class Leader:
         is_foreign = lease.holder not in ("", self.identity)
         if lease.record != self._record:
             self._was_seen_written = is_foreign and self._record is not None
-            self._record, self._record_since = lease.record, self.clock()
+            self._record = lease.record
+            self._record_since = self.clock()
         if not is_foreign:
             return False
         duration = integer(lease.spec.get("leaseDurationSeconds")) or self.times.lease_duration

@@ -35,7 +35,8 @@ from pic.watch.status.unready import Unready
 from pic.watch.wakeup import Wakeup
 
 # The time between two renewals of the Lease, and between two checks of the settings.
-RENEWAL_SECONDS, SETTINGS_SECONDS = 2.0, 10.0
+RENEWAL_SECONDS = 2.0
+SETTINGS_SECONDS = 10.0
 # The same for the Secrets that hosts wait for, which pic may not watch.
 SECRETS_SECONDS = 10.0
 # The same for the hosts that another stack has. One that moves here is down for that long.
@@ -107,7 +108,8 @@ class Loop:
         self._is_rate_limited = False
         self._is_repaired = False
         self._due_at: dict[str, float] = {}
-        self._alarms, self._journal = Alarms(self.log), Journal(self.log)
+        self._alarms = Alarms(self.log)
+        self._journal = Journal(self.log)
 
     def run(self) -> StopReason:
         """Loop until a stop is requested, or the settings have changed.
@@ -185,7 +187,8 @@ class Loop:
             self.evaluator.audit.leader_changed()
             self._alarms = Alarms(self.log)
             self.state = schedule.after_takeover(self.state)
-        self._leading, self._lease_problem = leading, problem
+        self._leading = leading
+        self._lease_problem = problem
         if not leading:
             self.runs.stop(self.clock(), "this watcher has lost the Lease")
 

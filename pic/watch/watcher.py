@@ -87,10 +87,12 @@ def watch(
     watch_config: WatchConfig, dependencies: Dependencies, wakeup: Wakeup, log: Log = logs.log
 ) -> StopReason:
     """Watch until a stop is requested, or the settings have changed."""
-    config, environment = watch_config.config, watch_config.environment
+    config = watch_config.config
+    environment = watch_config.environment
     listings = listing.listings(config.settings)
     transport = dependencies.transport
-    approvals, publisher = None, None
+    approvals = None
+    publisher = None
     if watch_config.publish:
         approvals = PendingApprovals(transport, config, log)
         publisher = Publisher(watch_config.publish, environment, log, wakeup.wake)
@@ -129,7 +131,8 @@ def watch(
 
 def _pod(watch_config: WatchConfig, leader: Leader | None) -> Owner | None:
     """Return the pod of this watcher; None if it has none, or is to post no Events."""
-    settings, environment = watch_config.config.settings, watch_config.environment
+    settings = watch_config.config.settings
+    environment = watch_config.environment
     name = environment.get("POD_NAME")
     if not (name and settings.events):
         return None

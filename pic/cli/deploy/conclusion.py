@@ -140,7 +140,8 @@ def _end(
     is_destroy: bool,
 ) -> None:
     """Print the counts of a run, and raise what has failed."""
-    changed, bookkeeping = counting.once_each(result), counting.of_result(result)[1]
+    changed = counting.once_each(result)
+    bookkeeping = counting.of_result(result)[1]
     if is_destroy:
         # A destroy imports what the state lacks only in order to delete it.
         changed = {word: count for word, count in changed.items() if word == "delete"}
@@ -157,7 +158,8 @@ def _end(
             f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
         )
     done = counts_as_text(changed) or "nothing changed"
-    plan, verdict = context.plan, "Done"
+    plan = context.plan
+    verdict = "Done"
     warnings = len(_warnings(plan, plan.notices))
     remaining = deploying.left_open(warnings, len(result.changes.held))
     if context.unread_targets and not is_destroy:
@@ -291,7 +293,8 @@ def _log_outcome(
 
 def _log_idle(output: Output, context: RunContext) -> None:
     """Show the warnings of a run that has nothing to deploy."""
-    plan, settings = context.plan, context.settings
+    plan = context.plan
+    settings = context.settings
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
     notices = plan.notices if is_taking else deploying.idle_warnings(context)

@@ -6,7 +6,9 @@ from collections.abc import Collection
 from pic.backend.obstacles import is_bookkeeping
 from pic.engine.outcome.events import DeployResult, Outcome, host_of
 
-_IMPORT, _UPDATE, _DELETE = "import", "update", "delete"
+_IMPORT = "import"
+_UPDATE = "update"
+_DELETE = "delete"
 
 
 def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], dict[str, int]]:
@@ -43,7 +45,8 @@ def once_each(result: DeployResult) -> dict[str, int]:
 
     An import and an update are one adoption. An import and a deletion are one deletion.
     """
-    outcome, listed = result.outcome or Outcome(), {*result.changes.names, *result.unexpected}
+    outcome = result.outcome or Outcome()
+    listed = {*result.changes.names, *result.unexpected}
     imported = {urn for urn in outcome.succeeded(_IMPORT) if not is_bookkeeping(urn)}
     deleted = imported.intersection(outcome.succeeded(_DELETE))
     updated = sum(host_of(it) in listed for it in imported.intersection(outcome.succeeded(_UPDATE)))

@@ -205,7 +205,8 @@ def write_report(
         error: Why the run failed; None if it succeeded.
         exit_code: The exit code of a run that did not fail.
     """
-    result, context = record.result, record.context
+    result = record.result
+    context = record.context
     if not path or (result is None and error is None):
         return
     failures = result.failures if result else ()

@@ -45,12 +45,14 @@ def deploy(
         context = final.context
         prepare(engine, context, options, environment)
         conclusion.log_start(context)
-        tell, warn = deploying.progress_reporter(options), partial(common.say, options)
+        tell = deploying.progress_reporter(options)
+        warn = partial(common.say, options)
         result = driver.up(engine, final, tell, full=options.full, warn=warn)
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
-    record.context, record.result = context, result
+    record.context = context
+    record.result = result
     output = conclusion.Output(
         options, environment, dialogue.has_shown, options.log_only, record.for_watcher
     )

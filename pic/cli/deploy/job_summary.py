@@ -24,7 +24,8 @@ from pic.run.run_context import RunContext
 
 # GitLab has neither a summary nor warnings. Its jobs keep these files, and it lists the failed
 # tests of the second one on the page of the pipeline.
-GITLAB_SUMMARY, GITLAB_TESTS = "pic-summary.md", "pic-refused.xml"
+GITLAB_SUMMARY = "pic-summary.md"
+GITLAB_TESTS = "pic-refused.xml"
 
 
 def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, str]) -> None:
@@ -66,7 +67,8 @@ def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
         yield f"Failed: {error}"
     if record.context is None or record.result is None:
         return
-    plan, held = record.context.plan, record.result.changes.held
+    plan = record.context.plan
+    held = record.result.changes.held
     yield text.render_held(held)
     yield text.render_warnings(list(groups.besides(held, plan.notices)))
     yield text.render_changes(conclusion.made(record.result)) or "No host has changed."

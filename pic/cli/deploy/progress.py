@@ -65,7 +65,8 @@ class Progress:
         if total:
             self._log_count(count, now)
         if outcome.running != self._running:
-            self._running, self._since = dict(outcome.running), now
+            self._running = dict(outcome.running)
+            self._since = now
         if now - self._since >= SILENCE_SECONDS:
             self._say_once(_waits(unexplained))
 
@@ -75,7 +76,8 @@ class Progress:
         wants_each = self.options.log_format and not self.is_brief
         is_due = wants_each or now - self._counted >= PIPE_SECONDS
         if is_due and count != self._count:
-            self._count, self._counted = count, now
+            self._count = count
+            self._counted = now
             common.say(self.options, count)
 
     def _say_once(self, lines: Iterable[str]) -> None:

@@ -164,7 +164,8 @@ def _unusable(context: DoctorContext, stack: str, reason: str) -> tuple[str, str
 
 
 def _locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
-    name, url = "locks", _url(context)
+    name = "locks"
+    url = _url(context)
     if not url:
         yield skipped(name, "the state backend does not answer")
     elif (store := stores.folder(url, context.root)) is None:
@@ -174,7 +175,8 @@ def _locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[F
         files = [store.root / place / it for it in locks.files(store.names(place))]
         key = stores.stack_key(stores.absolute(url, context.root), stack)
         records = run_records.read(private_folder.path(context.environment), key)
-        judge, unreadable = Judge(records, host=context.host), unreadable_locks.find(store, stack)
+        judge = Judge(records, host=context.host)
+        unreadable = unreadable_locks.find(store, stack)
         stale_before = context.now - settings.lock_timeout
         for file in files:
             yield _lock(file, judge, stack, stale_before, is_unreadable=file.name in unreadable)
@@ -185,7 +187,8 @@ def _locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[F
 def _lock(
     file: Path, judge: Judge, stack: str, stale_before: datetime, *, is_unreadable: bool
 ) -> Finding:
-    name, remedy = "locks", f"pulumi cancel --yes --stack {stack}"
+    name = "locks"
+    remedy = f"pulumi cancel --yes --stack {stack}"
     try:
         lock = locks.read(file.read_text(encoding="utf-8"))
     except FileNotFoundError:

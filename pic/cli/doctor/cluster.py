@@ -129,7 +129,8 @@ def _version(transport: Transport) -> Finding:
 
 
 def _cluster_id(transport: Transport, settings: Settings, place: str) -> Iterator[Finding]:
-    name, live_id = "cluster id", listing.read_cluster_id(transport, settings)
+    name = "cluster id"
+    live_id = listing.read_cluster_id(transport, settings)
     if not settings.cluster_id:
         message = f"{wording.setting('clusterId')} is not set, and this is cluster {live_id}"
         yield failed(name, message, wording.for_stack("init"), USAGE)
@@ -177,7 +178,8 @@ def _generation(transport: Transport, settings: Settings) -> str:
 def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
     name = "permissions"
     # A kind that the cluster does not have needs no permission.
-    of_proxies, discovery = set(optional_permissions(settings)), Discovery(transport)
+    of_proxies = set(optional_permissions(settings))
+    discovery = Discovery(transport)
     absent = {
         (group, kind.plural)
         for kind in optional_kinds(settings)

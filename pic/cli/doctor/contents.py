@@ -58,7 +58,8 @@ def _examine(
     settings = config.settings
     read = Reading(assembled(listing.read_snapshot(transport, settings)), transport)
     context = gather(config, read, FullDecisionLog)
-    snapshot, plan = context.snapshot, context.plan
+    snapshot = context.snapshot
+    plan = context.plan
     yield _ingresses(plan)
     if resolve:
         yield from public_dns.examine(plan, settings, resolve)

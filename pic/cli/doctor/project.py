@@ -24,7 +24,8 @@ from pic.targets.base.doctor_context import DoctorContext
 
 PROJECT_FILE = "Pulumi.yaml"
 NAME = "project"
-PLAIN_PULUMI, REQUIREMENTS = "plain pulumi", "requirements.txt"
+PLAIN_PULUMI = "plain pulumi"
+REQUIREMENTS = "requirements.txt"
 
 _MISSING = """import importlib.util, sys
 print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
@@ -79,7 +80,8 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         return
     project = mapping(content, PROJECT_FILE)
     if reason := project_file.foreign(project):
-        remedy, other = project_file.own_folder(), foreign.project(context.root)
+        remedy = project_file.own_folder()
+        other = foreign.project(context.root)
         if other and other.is_python:
             instead = foreign.alternatives()["doctor"]
             remedy = f"for a pic.Exposure in its program, {instead}. Or {remedy}"
@@ -133,7 +135,8 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
         return
     if not (name := options.get("virtualenv")):
         return
-    folder, brings_pic = context.root / str(name), _brings_pic(context.root)
+    folder = context.root / str(name)
+    brings_pic = _brings_pic(context.root)
     anew = f"delete {REQUIREMENTS}, and run {wording.for_stack('init')} to write a new one"
     if not os.path.lexists(folder):
         # The CLI makes a missing environment from the requirements.

@@ -17,7 +17,8 @@ from pic.report.layout import groups
 from pic.settings.parse import Settings
 
 NAME = "public DNS"
-MOST_HOSTS, SECONDS = 20, 5.0
+MOST_HOSTS = 20
+SECONDS = 5.0
 SETTING = "pic:ingressStatus"
 # RFC 2606 reserves these for documentation, so nobody can point them at a Pangolin.
 _EXAMPLES = ("example", "example.com", "example.net", "example.org")
@@ -35,7 +36,8 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
         message = f"{pangolin} is not where visitors reach Pangolin. Set {SETTING} to that address"
         yield skipped(NAME, message)
         return
-    asked, address = _sample(hosts), parse_ip(pangolin)
+    asked = _sample(hosts)
+    address = parse_ip(pangolin)
     answers = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
     expected = frozenset([str(address)]) if address else answers.get(pangolin)
     if expected is None:
@@ -52,7 +54,8 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
 
 def _sample(hosts: Sequence[str]) -> list[str]:
     """Return some hosts of each parent domain, since one wildcard record usually serves those."""
-    seen, turns = Counter[str](), dict[str, int]()
+    seen = Counter[str]()
+    turns = dict[str, int]()
     for host in hosts:
         parent = host.partition(".")[2]
         turns[host] = seen[parent]
@@ -64,7 +67,10 @@ def _compared(
     answers: Mapping[str, frozenset[str] | None], expected: frozenset[str], plan: Plan, where: str
 ) -> Iterator[Finding]:
     records = {(it.host, it.ip) for it in plan.records}
-    right, wrong, local, unanswered = 0, [], [], []
+    right = 0
+    wrong = []
+    local = []
+    unanswered = []
     for host, found in answers.items():
         if found is None:
             unanswered.append(host)

@@ -43,7 +43,8 @@ def examine(
     """Yield the findings; none for an only stack that reads all namespaces."""
     own = stack_file.short_name(stack)
     cluster_id = settings.cluster_id or listing.read_cluster_id(transport, settings)
-    stacks, unreadable = {own: settings}, []
+    stacks = {own: settings}
+    unreadable = []
     for name in sorted({*stack_file.stacks(context.root)} - {own}):
         try:
             other = stack_config.load(context.root, name, (), context.environment).settings
@@ -119,7 +120,8 @@ def _registers(stacks: Stacks) -> Iterator[Finding]:
 
 
 def _gaps(transport: Transport, stacks: Stacks) -> Iterator[Finding]:
-    asking, covered = set[Ref](), set[Ref]()
+    asking = set[Ref]()
+    covered = set[Ref]()
     registers: dict[str, Register] = {}
     # Stacks by namespaces mostly select alike, and each reading is of the whole cluster.
     selected: dict[object, set[Ref]] = {}

@@ -13,7 +13,8 @@ from pic.targets.base.doctor_context import DoctorContext
 
 # The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
 CLI_MINIMUM = (3, 227, 0)
-PLUGIN_MINIMUM, PLUGIN_END = (4, 25, 0), (5, 0, 0)
+PLUGIN_MINIMUM = (4, 25, 0)
+PLUGIN_END = (5, 0, 0)
 SDK = PLUGIN_SDK
 REQUIREMENTS = "requirements.txt"
 
@@ -30,7 +31,8 @@ def _as_text(version: Sequence[int]) -> str:
 
 
 def _cli(context: DoctorContext) -> Iterator[Finding]:
-    name, remedy = "pulumi", f"install Pulumi {_as_text(CLI_MINIMUM)} or newer"
+    name = "pulumi"
+    remedy = f"install Pulumi {_as_text(CLI_MINIMUM)} or newer"
     if not context.pulumi:
         remedy = (
             f"{remedy} with {wording.for_stack('init')} --install-pulumi, or add its folder to PATH"
@@ -48,7 +50,9 @@ def _cli(context: DoctorContext) -> Iterator[Finding]:
 
 
 def _plugin(context: DoctorContext) -> Iterator[Finding]:
-    name, cached, sdk = "plugin", cached_plugins(context.environment), _installed(SDK)
+    name = "plugin"
+    cached = cached_plugins(context.environment)
+    sdk = _installed(SDK)
     version = parse_version(sdk or "")
     if version is None:
         yield failed(name, f"the Python package {SDK} is missing", f"install {REQUIREMENTS}")
@@ -68,7 +72,8 @@ def _plugin(context: DoctorContext) -> Iterator[Finding]:
 
 
 def _packages(file: Path) -> Iterator[Finding]:
-    name, remedy = "packages", f"pip install -r {REQUIREMENTS}"
+    name = "packages"
+    remedy = f"pip install -r {REQUIREMENTS}"
     if not file.is_file():
         yield skipped(name, f"{REQUIREMENTS} is not in this folder")
         return

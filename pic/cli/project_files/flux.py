@@ -74,11 +74,13 @@ def _kustomizations(root: Path) -> Iterator[_Kustomization]:
 def with_flate(workflow: str, forge: str, folder: str) -> str:
     """Return the text of a review's workflow with the download of flate, and the flag for it."""
     if forge == "gitlab":
-        place, removal = "$venv", "    - rm -f comment.md\n"
+        place = "$venv"
+        removal = "    - rm -f comment.md\n"
         script = "".join(f"    - {line}\n" for line in _download(place))
         workflow = workflow.replace(removal, removal + script)
     else:
-        place, review = "$RUNNER_TEMP", "      - run: >\n"
+        place = "$RUNNER_TEMP"
+        review = "      - run: >\n"
         script = "".join(f"          {line}\n" for line in _download(place))
         workflow = workflow.replace(review, f"      - run: |\n{script}{review}", 1)
     command = (

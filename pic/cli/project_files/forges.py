@@ -6,7 +6,10 @@ from pathlib import Path
 
 from pic.core import wording
 
-GITHUB, GITLAB, GITEA, FORGEJO = "github", "gitlab", "gitea", "forgejo"
+GITHUB = "github"
+GITLAB = "gitlab"
+GITEA = "gitea"
+FORGEJO = "forgejo"
 ALL = (GITHUB, GITLAB, GITEA, FORGEJO)
 # They run GitHub's workflows, but have no environments.
 LIKE_GITEA = (GITEA, FORGEJO)

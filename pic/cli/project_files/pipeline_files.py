@@ -15,7 +15,8 @@ from pic.cli.project_files import forges, gitlab_stages
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 
-_PIPELINE, _MAIN = "pic.gitlab-ci.yml", gitlab_stages.MAIN
+_PIPELINE = "pic.gitlab-ci.yml"
+_MAIN = gitlab_stages.MAIN
 _SCRIPTS = ("deploy/ci/install.sh", "deploy/ci/job.py", "deploy/backends.txt")
 # The folder of the copy, and its files.
 _COPIES = {
@@ -166,7 +167,8 @@ def ending(stack: str) -> str:
 
 
 def _github(root: Path, forge: str, second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
-    files, folder = {}, forges.folder(root, forge)
+    files = {}
+    folder = forges.folder(root, forge)
     for source in _workflows(forge):
         text = forges.adapted(_text(source), forge).replace(forges.GITHUB_FOLDER, folder)
         if pin:

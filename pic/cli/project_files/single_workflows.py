@@ -17,7 +17,8 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import short_name
 from pic.settings.targets import TargetName
 
-REVIEW, SCHEDULE = "review", "schedule"
+REVIEW = "review"
+SCHEDULE = "schedule"
 # The credentials of a state backend, by the scheme of its URL.
 _CREDENTIALS = {
     "s3": ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
@@ -41,7 +42,8 @@ def review(root: Path, stack: str, forge: str) -> Iterator[str]:
     """
     name = short_name(stack)
     with pipeline_files.explained_errors():
-        values, entry = {}, ""
+        values = {}
+        entry = ""
         if not os.path.lexists(root / pipeline_files.single_path(forge, REVIEW, name, root)):
             values["PIC"], lines = _provide_pic(root)
             entry = flux.entry(root)
@@ -76,7 +78,8 @@ def _provide_pic(root: Path) -> tuple[str, list[str]]:
     # A runner has neither the folders of this machine nor its key for ssh.
     source = requirements.source_of(origin.Origin("wheel"))
     if source.is_wheel:
-        path, content = source.line.removeprefix("./"), wheel.packed()
+        path = source.line.removeprefix("./")
+        content = wheel.packed()
         said = pipeline_files.create(root, path, content)
         # pip checks the hash, so a pull request that replaces the wheel gets no code run.
         digest = hashlib.sha256((root / path).read_bytes()).hexdigest()
@@ -97,8 +100,10 @@ def schedule(
     Raises:
         SettingsError: A file cannot be read or written.
     """
-    name, backend = short_name(stack), _shared_backend(root, environment)
-    flags, namespace = f"--stack={stack}", register_namespace(settings)
+    name = short_name(stack)
+    backend = _shared_backend(root, environment)
+    flags = f"--stack={stack}"
+    namespace = register_namespace(settings)
     if not (backend or namespace):
         yield "pic wrote no schedule, because the stack is not complete. Repeat this command then"
         return

@@ -16,7 +16,8 @@ from pic.planning.sources import selection
 from pic.settings.parse import Settings
 
 MOST_CLASSES = 10
-_ODD, _LONGEST = re.compile(r"[^A-Za-z0-9._/-]"), 253
+_ODD = re.compile(r"[^A-Za-z0-9._/-]")
+_LONGEST = 253
 
 
 def say(options: argparse.Namespace, files: FilesRead | None) -> None:

@@ -205,7 +205,8 @@ def write_stack_file(  # noqa: PLR0913 - the last six are optional
             ]
         )
     found = tunnels.read(transport, settings)
-    chosen, review = tunnels.choose(found or {}, settings, ask), review or SetupResult()
+    chosen = tunnels.choose(found or {}, settings, ask)
+    review = review or SetupResult()
     crds = list(_missing_crds(transport)) if settings.capabilities.objects else []
     with_tunnels = _with_chosen(settings, chosen)
     needed = () if found is None else tunnels.still_needed(found, with_tunnels)

@@ -31,7 +31,8 @@ Entry = Mapping[str, str]
 
 def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entry], list[str]]:
     """Return the entries for `pic:controllers` that the user wants, and lines about the others."""
-    chosen, lines = [], []
+    chosen = []
+    lines = []
     for at, entry in enumerate(found(transport, settings)):
         warning = () if at else WARNING
         has = f"The cluster has the ingress controller {entry['class']} at {entry['service']}."

@@ -35,10 +35,12 @@ def offer(
     snapshot = assemble.snapshot(assemble.RawSnapshot(objects))
     services = GatewayServices(snapshot)
     gateways = [it for it in snapshot.gateways if _is_usable(it, settings)]
-    chosen, lines = [], []
+    chosen = []
+    lines = []
     warning: Sequence[str] = WARNING
     for gateway in gateways:
-        name, found = str(gateway.source.about), services.of(gateway)
+        name = str(gateway.source.about)
+        found = services.of(gateway)
         if not found and not gateway.has_status:
             lines.append(
                 f"The Gateway {name} has no controller. Read {wording.command('help')} gateway-api."

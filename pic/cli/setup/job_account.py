@@ -52,7 +52,8 @@ def offer(stack: StackFile, forge: str, settings: Settings) -> str:
     if register_namespace(settings) != register.DEFAULT:
         return f"If the job has no account yet, {repeat}"
     # A job should not write there, and the workflow names that namespace for its state.
-    part, name = single_workflows.SCHEDULE, short_name(stack.stack)
+    part = single_workflows.SCHEDULE
+    name = short_name(stack.stack)
     workflow = pipeline_files.single_path(forge, part, name, stack.root)
     return (
         f"If the job has no account yet, delete {workflow}, and {repeat} --register-namespace"

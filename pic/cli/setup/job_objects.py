@@ -18,9 +18,13 @@ from pic.targets.registry import permissions_for_up
 # Its value is the name of the account. pic changes no object without it.
 LABEL = "pic.ingress.k8s.io/job"
 RBAC = "rbac.authorization.k8s.io"
-NAMESPACE, ACCOUNT, SECRET = "Namespace", "ServiceAccount", "Secret"
-ROLE, BINDING = "Role", "RoleBinding"
-CLUSTER_ROLE, CLUSTER_BINDING = "ClusterRole", "ClusterRoleBinding"
+NAMESPACE = "Namespace"
+ACCOUNT = "ServiceAccount"
+SECRET = "Secret"  # noqa: S105 - the name of an object
+ROLE = "Role"
+BINDING = "RoleBinding"
+CLUSTER_ROLE = "ClusterRole"
+CLUSTER_BINDING = "ClusterRoleBinding"
 
 
 @frozen

@@ -81,7 +81,8 @@ def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> li
         RefusedError: Another's object has one of the names.
         ClusterError: The cluster cannot be read, or lacks a namespace.
     """
-    steps, foreign = list(_namespaces(transport, wanted, register)), []
+    steps = list(_namespaces(transport, wanted, register))
+    foreign = []
     for subject in wanted:
         live = read(transport, subject)
         if not live:
@@ -115,7 +116,8 @@ def _namespaces(
 
 def _obsolete(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[JobStep]:
     """Yield the deletion of each role in a namespace that the settings no longer name."""
-    name, kept = wanted[0].name, {it.path for it in wanted}
+    name = wanted[0].name
+    kept = {it.path for it in wanted}
     for kind in (BINDING, ROLE):
         everywhere = JobObject(kind, name, "", {}).collection
         listed = _get(transport, f"{everywhere}?labelSelector={LABEL}%3D{name}", f"the {kind}s")
@@ -139,7 +141,8 @@ def take(transport: Transport, step: JobStep) -> None:
     Raises:
         ClusterError: The cluster refuses, or does not answer.
     """
-    subject, seen = step.subject, {"resourceVersion": step.version}
+    subject = step.subject
+    seen = {"resourceVersion": step.version}
     try:
         match step.action:
             case JobAction.CREATE:

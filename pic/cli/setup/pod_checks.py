@@ -64,7 +64,8 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
         SettingsError: It does not.
         ClusterError: The tunnels cannot be listed, as without the operator's CRDs.
     """
-    namespace, default = settings.tunnel_namespace, settings.default_tunnel
+    namespace = settings.tunnel_namespace
+    default = settings.default_tunnel
     if settings.tunnel_namespaces:
         # Tenants may bring their tunnels later.
         return

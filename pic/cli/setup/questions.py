@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 from pic.cli import screen
 from pic.targets.base.setup import Ask, checked
 
-_YES, _NO = ("y", "yes"), ("n", "no")
+_YES = ("y", "yes")
+_NO = ("n", "no")
 
 
 def can_ask(options: argparse.Namespace) -> bool:

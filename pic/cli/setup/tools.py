@@ -14,7 +14,8 @@ def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterat
     Raises:
         EngineError: An installer failed.
     """
-    cli, has_plugin = installation.find_cli(environment), installation.has_plugin(environment)
+    cli = installation.find_cli(environment)
+    has_plugin = installation.has_plugin(environment)
     needed = {"the Pulumi CLI": cli, "Pulumi's Kubernetes plugin": has_plugin}
     missing = " and ".join(name for name, found in needed.items() if not found)
     if not missing:

@@ -45,7 +45,8 @@ def choose(tunnels: Tunnels, settings: Settings, ask: Ask) -> dict[str, str]:
     namespace = _namespace(tuple(tunnels), settings, ask) if is_open else ""
     if not namespace:
         return {}
-    names, default = tunnels[namespace], settings.default_tunnel
+    names = tunnels[namespace]
+    default = settings.default_tunnel
     # A stack that is bound already keeps its default tunnel, and so does one that names it.
     if settings.cluster_id or default in names or default != Settings().default_tunnel:
         return {"tunnelNamespace": namespace}
@@ -71,7 +72,8 @@ def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
 
 def still_needed(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     """Return which choice about tunnels is still open, with the remedy; nothing if none is."""
-    namespace, default = settings.tunnel_namespace, settings.default_tunnel
+    namespace = settings.tunnel_namespace
+    default = settings.default_tunnel
     # A namespace without tunnels is a choice too. `awaited` reports it.
     if settings.tunnel_namespaces or (namespace and default in tunnels.get(namespace, (default,))):
         return ()

@@ -30,7 +30,8 @@ from pic.run import explanation_inputs
 from pic.run.explanation_inputs import StackStatus
 
 KINDS = {kind.lower(): kind for kind in ASKING_KINDS}
-MOST_NEAR, LONGEST_SHOWN = 3, 100
+MOST_NEAR = 3
+LONGEST_SHOWN = 100
 
 
 def add(verbs: common.Verbs) -> None:
@@ -101,8 +102,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.FoundStatus) -> int:
     """Print the explanations that a watcher has published."""
-    published, as_json = found.status, options.output == "json"
-    shown, source, names = published.shown, None, list[str]()
+    published = found.status
+    as_json = options.output == "json"
+    shown = published.shown
+    source = None
+    names = list[str]()
     if published.is_cut:
         raise SettingsError([f"the stack is too large for published explanations. {found.in_pod}"])
     try:

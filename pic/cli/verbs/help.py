@@ -129,7 +129,8 @@ def _text(page: Path, anchor: str = "") -> str:
 
 def _section_end(lines: Sequence[str], start: int) -> int | None:
     """Return the line of the next heading that is not part of the section; None for no such one."""
-    depth, is_code = 0, False
+    depth = 0
+    is_code = False
     for number, line in enumerate(lines):
         if line.startswith("```"):
             is_code = not is_code

@@ -28,8 +28,10 @@ FORMATS: Mapping[str, Callable[[HostHistory], str]] = {
     "json": lambda known: json_text(report.as_json(known)) + "\n",
     "csv": report.as_csv,
 }
-MOST, USUAL = 1000, 50
-MOST_NEAR, LONGEST_SHOWN = 3, 100
+MOST = 1000
+USUAL = 50
+MOST_NEAR = 3
+LONGEST_SHOWN = 100
 
 
 def add(verbs: common.Verbs) -> None:

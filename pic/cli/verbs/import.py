@@ -75,7 +75,8 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the resources and the proposals."""
-    root, stack = Path.cwd(), options.stack or ""
+    root = Path.cwd()
+    stack = options.stack or ""
     if not stack and stacks(root):
         stack = stack_config.only_stack(root, environment)
     stored = stack_config.unparsed_settings(root, stack, ()) or {"targets": "pangolin-api"}
@@ -106,7 +107,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _new_file() -> str:
     """Return a name for the manifests under which no earlier import has saved its own."""
-    name, number = "import.yaml", 1
+    name = "import.yaml"
+    number = 1
     # The shell has already made an empty file if this run writes into it.
     while Path(name).exists() and Path(name).stat().st_size:
         number += 1

@@ -252,7 +252,9 @@ def _ask_for_account(options: argparse.Namespace) -> None:
 
 
 def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    root, stack, ask = file.root, file.stack, questions.Interview(options)
+    root = file.root
+    stack = file.stack
+    ask = questions.Interview(options)
     overrides = _overrides(options, file, ask)
     is_schedule = options.only == single_workflows.SCHEDULE
     is_full_pipeline = bool(options.ci and not options.only)

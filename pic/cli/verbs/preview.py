@@ -63,7 +63,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     progress = Progress(options, ended="previewed")
     progress.expect(context.changes)
     engine = engine_for(stack, environment, access.pinned)
-    engine.on_progress, engine.hosts = progress.step, context.size
+    engine.on_progress = progress.step
+    engine.hosts = context.size
     deploying.progress_reporter(options)("asking Pulumi for a preview")
     state = engine.find_state()
     if state is None:

@@ -102,7 +102,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
-    record, code = RunOutcome(), 0
+    record = RunOutcome()
+    code = 0
     error: PicError | None = None
     try:
         with deploying.stoppable():
@@ -144,7 +145,8 @@ def up(
     is_routine = not (options.full or options.wait or _needs_attention(context))
     warn = partial(common.say, options)
     if is_routine and (result := idle_run.result_if_idle(engine, context, warn)):
-        record.context, record.result = context, result
+        record.context = context
+        record.result = result
         logs.end_progress()
         line = deploying.idle_line(sum(it.level is Level.WARNING for it in context.plan.notices))
         if options.log_only:
@@ -160,7 +162,9 @@ def up(
 
 def _needs_attention(context: RunContext) -> bool:
     """Say whether a run may have something to report or to wait for, even if it deploys nothing."""
-    plan, changes, settings = context.plan, context.changes, context.settings
+    plan = context.plan
+    changes = context.changes
+    settings = context.settings
     if changes.held or changes.waiting or context.unread_targets or context.partly_unread:
         return True
     if deploying.idle_warnings(context):

@@ -244,7 +244,8 @@ def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 
 @contextmanager
 def _health(options: argparse.Namespace, stack: str, watch_config: WatchConfig) -> Iterator[Health]:
-    settings, limits = watch_config.config.settings, watch_config.limits
+    settings = watch_config.config.settings
+    limits = watch_config.limits
     max_ages = MaxAges.for_resync(settings.resync_period, limits.run + limits.grace)
     health = Health(max_ages, settings.targets, installed_version())
     with _pages(options, stack, watch_config) as pages:
@@ -319,7 +320,8 @@ class _SettingsCheck:
         self.stamp = self.read_stamp()
 
     def __call__(self) -> bool:
-        before, self.stamp = self.stamp, self.read_stamp()
+        before = self.stamp
+        self.stamp = self.read_stamp()
         if self.stamp == before:
             return False
         try:

@@ -62,7 +62,8 @@ class Shown:
     @classmethod
     def of(cls, context: RunContext, report: StatusReport) -> "Shown":
         """Return the state of the live hosts together with what a plan says about the others."""
-        plan, changes = context.plan, context.changes
+        plan = context.plan
+        changes = context.changes
         return cls(
             report,
             plan.held,

@@ -101,10 +101,8 @@ def load(content: bytes) -> Status:
     if document.get("version") != VERSION:
         raise MalformedError(f"it has the format {document.get('version')!r}")
     status = restore(Status, document.get("status"))
-    stored, shown = (
-        mapping(document["status"], "status"),
-        replace(status.shown, unread=read_failures),
-    )
+    stored = mapping(document["status"], "status")
+    shown = replace(status.shown, unread=read_failures)
     if stored.get("is_quick"):
         shown = replace(shown, report=StatusReport(tuple(map(_dated, shown.report.rows))))
     if "offers" not in mapping(stored["shown"], "shown"):

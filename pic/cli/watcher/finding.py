@@ -59,7 +59,8 @@ class FoundStatus:
     @property
     def heading(self) -> str:
         """The lines that say whose status this is, how old it is, and what stops the watcher."""
-        status, where = self.status, self.mailbox.namespace
+        status = self.status
+        where = self.mailbox.namespace
         first = f"The watcher in namespace {where} published this for stack {status.stack}"
         lines = [f"{first} {duration(self.age)} ago."]
         lines += ["", *status.trouble.split("\n")] if status.trouble else []

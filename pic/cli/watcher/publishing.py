@@ -34,7 +34,8 @@ from pic.watch.status.handover import HANDOVER_VARIABLE, receive
 from pic.watch.status.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
 
 # A watcher may miss one resync, and a run may delay the next.
-_RESYNCS, _LEAST_VALID = 3, timedelta(minutes=2)
+_RESYNCS = 3
+_LEAST_VALID = timedelta(minutes=2)
 # The watcher's next run ends this process, which must have said by then that a target hangs.
 _TIMEOUTS = ReadTimeouts(lock=10.0, connect=5.0, answer=10.0)
 
@@ -104,9 +105,11 @@ def status_of(
         if last_error == str(read_failure.error):
             # The status has the whole reason already.
             last_error = f"it could not read {read_failure.target}"
-    trouble, refused = last_error and f"The last run has failed: {last_error}", last_digest
+    trouble = last_error and f"The last run has failed: {last_error}"
+    refused = last_digest
     if refusal := refusal_of(planned):
-        trouble, refused = f"The guard refuses the next run: {refusal}", offered(refusal.remedy)
+        trouble = f"The guard refuses the next run: {refusal}"
+        refused = offered(refusal.remedy)
     now = planned.snapshot.now
     valid = max(_RESYNCS * planned.settings.resync_period, _LEAST_VALID)
     return Status(

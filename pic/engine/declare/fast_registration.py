@@ -46,10 +46,8 @@ async def register(batch: Batch) -> frozenset[str]:
         for key, hooks in bindings.items()
     }
     # Each call waits in a thread for the engine.
-    loop, threads = (
-        asyncio.get_running_loop(),
-        ThreadPoolExecutor(batch.declarations.at_once),
-    )
+    loop = asyncio.get_running_loop()
+    threads = ThreadPoolExecutor(batch.declarations.at_once)
     try:
         successes = await asyncio.gather(
             *(
@@ -69,7 +67,8 @@ async def register(batch: Batch) -> frozenset[str]:
 
 async def _shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Request:
     """Return the part of a request that is the same for all resources of a target."""
-    root, declarations = batch.place.parent or get_root_resource(), batch.declarations
+    root = batch.place.parent or get_root_resource()
+    declarations = batch.declarations
     return Request(
         # A protected component must not pass that on, or no host could ever go.
         protect=False if batch.place.parent else None,
@@ -94,7 +93,8 @@ def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) 
     request.CopyFrom(shared)
     # Else the engine would create what exists already, and then delete it as the old resource.
     request.deleteBeforeReplace = not declaration.creates_first
-    request.name, request.importId = prefix + declaration.name, declaration.import_id
+    request.name = prefix + declaration.name
+    request.importId = declaration.import_id
     if declaration.trigger:
         request.replacement_trigger.string_value = declaration.trigger
     request.object.update(declaration.inputs)

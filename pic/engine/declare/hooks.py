@@ -38,8 +38,12 @@ NAMED = 5
 T = TypeVar("T")
 Callback = Callable[[ResourceHookArgs], Awaitable[None]]
 # The ends of the names of hooks. The registry has what each target's names begin with.
-AFTER_CREATE, AFTER_UPDATE, AFTER_DELETE = "after-create", "after-update", "after-delete"
-BEFORE_DELETE, BEFORE_ADOPT, BEFORE_REPLACE = "before-delete", "before-update", "before-create"
+AFTER_CREATE = "after-create"
+AFTER_UPDATE = "after-update"
+AFTER_DELETE = "after-delete"
+BEFORE_DELETE = "before-delete"
+BEFORE_ADOPT = "before-update"
+BEFORE_REPLACE = "before-create"
 
 
 @frozen
@@ -146,7 +150,8 @@ class Hooks:
         return self._context.unread_reasons.get(target, "") if self._context else ""
 
     async def _check(self, target: str, moment: str, args: ResourceHookArgs) -> None:
-        context, is_deletion = self._context, moment == BEFORE_DELETE
+        context = self._context
+        is_deletion = moment == BEFORE_DELETE
         if reason := self._unread_reason(target):
             done = "written" if args.new_inputs else "deleted"
             raise RuntimeError(f"not {done}, because this run could not read {target}: {reason}")

@@ -35,7 +35,8 @@ class PlanView:
 
 def messages(context: RunContext, final: FinalPlan | None, view: PlanView | None) -> list[Message]:
     """Return what a pass logs, in its order: only the notices without a final plan or a view."""
-    notices, held = [*context.config.remarks, *context.plan.notices], context.changes.held
+    notices = [*context.config.remarks, *context.plan.notices]
+    held = context.changes.held
     if final is None or view is None:
         found = list(_of_notices(notices))
     else:
@@ -86,10 +87,8 @@ def _without_untracked(final: FinalPlan, changes: Changes) -> Changes:
     if not final.has_state:
         return changes
     untracked = Untracked.of(changes, final.state, final.context.settings)
-    hosts, records = (
-        {it.identity for it in untracked.resources},
-        set(map(record_id, untracked.records)),
-    )
+    hosts = {it.identity for it in untracked.resources}
+    records = set(map(record_id, untracked.records))
     removed_records = tuple(it for it in changes.records.removed if record_id(it) not in records)
     return replace(
         changes,

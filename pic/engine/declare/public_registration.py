@@ -37,7 +37,8 @@ async def register(batch: Batch) -> frozenset[str]:
 
 
 async def _succeeds(batch: Batch, declaration: Declaration) -> bool:
-    name, inputs = batch.place.prefix + declaration.name, declaration.inputs
+    name = batch.place.prefix + declaration.name
+    inputs = declaration.inputs
     options = _options(batch, declaration)
     resource = pulumi.CustomResource(batch.declarations.token, name, inputs, options)
     await stalls.watch(resource.urn.future(), name, declaration.patience)
@@ -47,7 +48,8 @@ async def _succeeds(batch: Batch, declaration: Declaration) -> bool:
 
 
 def _options(batch: Batch, declaration: Declaration) -> pulumi.ResourceOptions:
-    declarations, parent = batch.declarations, batch.place.parent
+    declarations = batch.declarations
+    parent = batch.place.parent
     return pulumi.ResourceOptions(
         parent=parent,
         # A protected component must not pass that on, or no host could ever go.

@@ -21,7 +21,8 @@ _LEFT = {
 
 def undone(context: RunContext) -> str:
     """Return the error about these hosts; empty if there is none."""
-    snapshot, published = context.snapshot, context.snapshot.published
+    snapshot = context.snapshot
+    published = context.snapshot.published
     lists = [*published.members.unread.values()] if published and published.members else []
     if snapshot.private_unread:
         lists.append(snapshot.private_unread)
@@ -46,7 +47,8 @@ def _kept_open(kept: Spec, asked: Spec | None) -> Iterator[str]:
         yield "exists, although no Ingress asks for it"
         return
     # What is kept is more open than what is asked if going back from there would open the host.
-    wanted, policy = asked.policy, kept.policy
+    wanted = asked.policy
+    policy = kept.policy
     parts = {it.part for it in widenings(wanted, policy)}
     yield from (words for part, words in _LEFT.items() if part in parts)
     for part in sorted(parts.intersection((*MEMBERS, Part.EMAILS))):

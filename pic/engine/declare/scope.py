@@ -27,7 +27,8 @@ MEANS = "means"
 # Up to this size, a full pass is about as quick: it need not ask the CLI for its version.
 SMALL = 40
 # So many may always differ, or else this share.
-FEW, SHARE = 50, 0.1
+FEW = 50
+SHARE = 0.1
 # Each target is an argument of the CLI, and the system limits their length.
 MOST = 1000
 
@@ -48,7 +49,9 @@ class Scope(NamedTuple):
 
 def declarations(context: RunContext) -> list[Declarations]:
     """Return all that a run declares: the register, and what each target plans or keeps."""
-    plan, snapshot, settings = context.plan, context.snapshot, context.settings
+    plan = context.plan
+    snapshot = context.snapshot
+    settings = context.settings
     label = context.config.label
     declared = []
     if plan.register or context.kept_register:
@@ -100,7 +103,8 @@ def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Sc
     before = state.outputs.get("deployed"), state.outputs.get(MEANS)
     if not state.is_settled or before != (fingerprint.conditions(context), means(context)):
         return None
-    head, every = stack.partition(STACK_TYPE)[0], declarations(context)
+    head = stack.partition(STACK_TYPE)[0]
+    every = declarations(context)
     inputs = {
         f"{head}{group.token}::{it.name}": it.inputs for group in every for it in group.resources
     }

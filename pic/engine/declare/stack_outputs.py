@@ -54,12 +54,14 @@ def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, o
     if context.lacks_hosts:
         last = context.last_hosts
         return {} if last is None else {hosts_output.NAME: last}
-    changes, entries = context.changes, hosts_output.of(context.plan.resources)
+    changes = context.changes
+    entries = hosts_output.of(context.plan.resources)
     lives = [it.live for it in changes.rewritten]
     before = hosts_output.of(it for it in lives if not it.is_bare)
     is_as_before = failed is not None and not context.settings.capabilities.partial_writes
     for host in written(changes) if failed is None else written(changes).intersection(failed):
-        planned, live = entries.pop(host, None), before.get(host)
+        planned = entries.pop(host, None)
+        live = before.get(host)
         if planned and live:
             is_known = is_as_before or planned["access"] == live["access"]
             entries[host] = live if is_known else {**live, "access": hosts_output.UNKNOWN}

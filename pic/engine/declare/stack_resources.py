@@ -175,7 +175,8 @@ def declare(
     Raises:
         RefusedError: The guard refuses, and this is not a preview.
     """
-    context, only = engine_pass.context, engine_pass.scope
+    context = engine_pass.context
+    only = engine_pass.scope
     batches = guarded(
         engine_pass, only.declared if only else scope.declarations(context), hooks, checks
     )
@@ -270,7 +271,8 @@ async def register(
 
 async def _conclude(engine_pass: EnginePass, failed: Collection[str], checks: Checks) -> None:
     """Write back to the Ingresses, and fail a program that has not done all that they ask for."""
-    context, final = engine_pass.context, engine_pass.final
+    context = engine_pass.context
+    final = engine_pass.final
     if not engine_pass.is_refused and (stale := _write_backs(context, failed, checks)):
         await asyncio.to_thread(write_backs.write, context.transport, stale, checks.warn)
     if final is None or not checks.notes_failures:
@@ -290,7 +292,8 @@ async def _conclude(engine_pass: EnginePass, failed: Collection[str], checks: Ch
 def _write_backs(
     context: RunContext, failed: Collection[str], checks: Checks
 ) -> Sequence[write_backs.WriteBack]:
-    changes, unsure = context.changes, {*failed, *context.withheld}
+    changes = context.changes
+    unsure = {*failed, *context.withheld}
     if checks.may_skip:
         unsure |= stack_outputs.written(changes).union(live.host for live in changes.removed)
     return write_backs.stale(
@@ -302,7 +305,8 @@ def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
     """Fail a run that has not read a target, or leaves a host open for lack of a list."""
     errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
     errors += filter(None, [revocations.undone(context)])
-    error, changes = "\n".join(errors), context.changes
+    error = "\n".join(errors)
+    changes = context.changes
     if error and (changes.removed or changes.records.removed):
         # The engine deletes nothing after a program has failed, so these would stay for as long.
         checks.warn(f"{error} This run goes on to delete hosts, and the next one fails.")
@@ -345,7 +349,10 @@ def _order(batches: Sequence[Batch], context: RunContext) -> Order:
     unowned = (it.host for it in context.plan.resources if not it.owners)
     changing = stack_outputs.written(changes).union(unowned)
     moving = changes.replaced
-    first, then, meanwhile, last = list[Batch](), list[Batch](), list[Batch](), list[Batch]()
+    first = list[Batch]()
+    then = list[Batch]()
+    meanwhile = list[Batch]()
+    last = list[Batch]()
     for batch in batches:
         if batch.declarations.token == BUCKET_TYPE:
             first.append(batch)
@@ -367,7 +374,8 @@ async def _warn(context: RunContext, hooks: Hooks, checks: Checks) -> None:
 
 def _stop_if_refused(engine_pass: EnginePass, checks: Checks) -> None:
     """Raise the guard's refusal, unless hosts have to close first. A preview only warns."""
-    context, final = engine_pass.context, engine_pass.final
+    context = engine_pass.context
+    final = engine_pass.final
     if final is None:
         if not pulumi.runtime.is_dry_run():
             guard.check(context.changes, context.settings)

@@ -27,7 +27,8 @@ def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
     global _answered  # noqa: PLW0603 - the threads of all targets and components share it
     if not isinstance(register, grpc.UnaryUnaryMultiCallable):
         return register(request)  # Pulumi's mocks answer at once
-    pending, began = register.future(request), time.monotonic()
+    pending = register.future(request)
+    began = time.monotonic()
     while (left := max(began, _answered) + patience - time.monotonic()) > 0:
         try:
             answer = pending.result(left)
@@ -42,7 +43,8 @@ def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
 async def watch(registration: Awaitable[object], name: str, patience: float) -> None:
     """Wait for a registration of the SDK, and report it if it stalls. The SDK cannot cancel one."""
     global _answered  # noqa: PLW0603 - as in `call`
-    pending, began = asyncio.ensure_future(registration), time.monotonic()
+    pending = asyncio.ensure_future(registration)
+    began = time.monotonic()
     while not pending.done() and (left := max(began, _answered) + patience - time.monotonic()) > 0:
         await asyncio.wait([pending], timeout=left)
     if not pending.done():

@@ -27,7 +27,8 @@ PARALLEL = 32  # steps at the same time: they wait for the API server, not for a
 GOGC = "800"
 # A limit below what the engine keeps alive makes it collect all the time. With 10,000 hosts, 1 GiB
 # doubles its processor time.
-LEAST_MIB, MIB_PER_HOST = 1024, 0.3
+LEAST_MIB = 1024
+MIB_PER_HOST = 0.3
 # If this process has one of these variables, its value replaces pic's own.
 OVERRIDES = ("GOGC", "GOMEMLIMIT", "KUBECONFIG", "PULUMI_PARALLEL")
 

@@ -32,7 +32,8 @@ def full_removal(context: RunContext) -> Changes:
     Only the engine knows which of the records with the earlier marker it deletes. A stack without a
     register has only its marker to go by, so it lists all records with it that no other stack has.
     """
-    config, snapshot = context.config, context.snapshot
+    config = context.config
+    snapshot = context.snapshot
     memory = context.memory
     if memory.stored.status is RegisterStatus.READ and snapshot.records:
         inferred = _inferred_records(memory)
@@ -83,7 +84,8 @@ class Destruction:
 
     def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
         """Yield the outcome of each pass. The caller asks for no more after a failure."""
-        engine, context = self.engine, self.context
+        engine = self.engine
+        context = self.context
         unread.refuse_private(context)
         if forgotten := dict(self._to_forget(state)):
             engine.forget([urn for urns in forgotten.values() for urn in urns])

@@ -55,8 +55,11 @@ def up(
     Raises:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
     """
-    warn, context, state = warn or tell, final.context, final.state
-    outputs, settings = state.outputs, context.settings
+    warn = warn or tell
+    context = final.context
+    state = final.state
+    outputs = state.outputs
+    settings = context.settings
     state.obstacles.refuse(engine.stack)
     if not final.may_deploy:
         final.raise_refusal()
@@ -121,7 +124,8 @@ def destroy(
         PicError: The guard refuses, a target was not read, the stack is locked, or the engine
             cannot do its work.
     """
-    settings, warn = context.settings, warn or tell
+    settings = context.settings
+    warn = warn or tell
     migration.refuse(settings)
     engine.obstacles().refuse(engine.stack)
     unread.check_given_up(settings, context.unread_targets, given_up)

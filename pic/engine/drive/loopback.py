@@ -8,7 +8,8 @@ from collections.abc import Mapping
 ADDRESS = "127.0.0.1"
 # gRPC reads these in lower case only, and of each group the first that is set.
 _PROXIES = ("grpc_proxy", "https_proxy", "http_proxy")
-_OWN, _GENERAL = "no_grpc_proxy", "no_proxy"
+_OWN = "no_grpc_proxy"
+_GENERAL = "no_proxy"
 
 
 def exemption(environment: Mapping[str, str]) -> dict[str, str]:

@@ -40,7 +40,8 @@ class Runner:
             return self._attempt(operation, **arguments)
 
     def _attempt(self, operation: str, **arguments: object) -> Outcome:
-        outcome, errors = Outcome(), list[str]()
+        outcome = Outcome()
+        errors = list[str]()
         record = self._begin_record(operation)
         turn = threading.Lock()
 

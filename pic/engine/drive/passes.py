@@ -166,7 +166,8 @@ def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) 
     Raises:
         PicError: A pass could not do its work, and no earlier pass changed anything.
     """
-    done, error = Outcome(), None
+    done = Outcome()
+    error = None
     try:
         for outcome in passes:
             done = outcome.including(done)

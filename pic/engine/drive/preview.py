@@ -109,7 +109,8 @@ class _Attempts:
         """Run the engine once: for the stale resources alone, if there are any."""
         from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
-        targets, groups = set(map(_key, stale)), []
+        targets = set(map(_key, stale))
+        groups = []
         for group in scope.declarations(self.whole.context):
             if targets:
                 chosen = [it for it in group.resources if (group.token, it.name) in targets]

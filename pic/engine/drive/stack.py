@@ -80,7 +80,8 @@ class Stack:
         Raises:
             EngineError: The backend cannot be read.
         """
-        prefetched, self._prefetched = self._prefetched, None
+        prefetched = self._prefetched
+        self._prefetched = None
         return (prefetched.result() if prefetched else self._summary())[0]
 
     def prefetched_outputs(self) -> Raw | None:

@@ -47,7 +47,8 @@ def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Ag
         preview: The engine's answer.
         later: The hosts and records that a deployment changes only in a second pass.
     """
-    changes, outcome = context.changes, preview.outcome
+    changes = context.changes
+    outcome = preview.outcome
     failed = set(map(host_of, outcome.failed_urns))
     planned = changes.names - failed
     unchecked = planned & {*preview.skipped, *later, *context.withheld}

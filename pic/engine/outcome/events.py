@@ -81,7 +81,8 @@ class Failure:
             kind = FailureClass(fields.get(envelope.CLASS))
             seconds = int(fields.get(envelope.RETRY_AFTER, 0))
         except ValueError:
-            kind, seconds = _guessed_class(message), 0
+            kind = _guessed_class(message)
+            seconds = 0
         return cls(host, message, target, kind, _pause(kind, seconds))
 
 
@@ -177,7 +178,8 @@ class Outcome:
         # A resource can fail in several steps, so each name counts once.
         urns = {host_of(urn): urn for urn in self.failed_urns}
         for name, urn in sorted(urns.items()):
-            errors, wait = messages.get(name, []), self.waits.get(name)
+            errors = messages.get(name, [])
+            wait = self.waits.get(name)
             # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
             if wait and any(_TIMED_OUT in it for it in errors):
                 yield urn, Failure(name, _GAVE_UP.format(wait), target_of(urn))
@@ -226,7 +228,8 @@ class Outcome:
 
     def _add_event(self, kind: str, event: Raw) -> None:
         step = mapping(event.get("metadata"), "metadata")
-        operation, urn = text(step.get("op")), text(step.get("urn"))
+        operation = text(step.get("op"))
+        urn = text(step.get("urn"))
         if kind == "resourcePreEvent" and operation and urn:
             self.steps.setdefault(operation, []).append(urn)
             if operation != "same":
@@ -250,7 +253,8 @@ class Outcome:
             self.done.add(host_of(urn))
 
     def _add_message(self, event: Mapping[str, object]) -> None:
-        severity, message = event.get("severity"), without_colours(text(event.get("message")))
+        severity = event.get("severity")
+        message = without_colours(text(event.get("message")))
         if severity == "error":
             self.errors.setdefault(text(event.get("urn")), []).append(_PREAMBLE.sub("", message))
         elif severity == "warning":

@@ -82,7 +82,8 @@ def read(backend_url: str, project: str, stack: str, most: int) -> ReadHistory:
 
 def _entries(names: list[str], stack: str) -> dict[int, dict[str, str]]:
     """Return the names of the entries by their number and their kind, in their order."""
-    pattern, entries = re.compile(_NAME.format(re.escape(stack))), dict[int, dict[str, str]]()
+    pattern = re.compile(_NAME.format(re.escape(stack)))
+    entries = dict[int, dict[str, str]]()
     for name in sorted(names):
         if match := pattern.fullmatch(name):
             entries.setdefault(int(match[1]), {})[match[2]] = name
@@ -93,7 +94,8 @@ def _read(
     store: Store, folder: str, entries: Mapping[int, Mapping[str, str]], reading: ReadHistory
 ) -> None:
     before: StackState | None = None
-    unread, is_after_gap = list[Mapping[str, str]](), False
+    unread = list[Mapping[str, str]]()
+    is_after_gap = False
     for number, names in entries.items():
         try:
             info = _document(store, folder, names.get("history", ""))
@@ -111,7 +113,8 @@ def _read(
         reading.unmade |= {host for host, entry in absent.items() if not entry.gone}
         reading.deployments.append(deployment)
         reading.happenings += did
-        before, is_after_gap = after, False
+        before = after
+        is_after_gap = False
     reading.unmade -= {it.host for it in reading.happenings if not it.is_record}
     if unread:
         reading.remarks.append(_unread(unread, is_newest=unread[-1] is entries[max(entries)]))
@@ -186,7 +189,8 @@ def _deployment(number: int, info: Raw) -> Deployment:
     metadata = mapping(info.get("environment"), "environment")
     message = text(info.get("message"))
     told = provenance.read(message, {key: text(value) for key, value in metadata.items()})
-    time, result = _time(info.get("startTime")), text(info.get("result"))[: provenance.LONGEST]
+    time = _time(info.get("startTime"))
+    result = text(info.get("result"))[: provenance.LONGEST]
     inferred = told.actor != provenance.read(message, {}).actor
     return Deployment(number, time, result, *told, inferred)
 
@@ -255,13 +259,15 @@ def _of_host(
         )
     if old and old.key == new.key and _content(old) == _content(new):
         return None
-    spec, place = _spec(new), "/".join(new.key)
+    spec = _spec(new)
+    place = "/".join(new.key)
     fields = tuple(changes.spec_changes(spec, _spec(old))) if old else ()
     what = What.CHANGED if old else What.EXPOSED
     namespaces = [new.key[0]]
     if old and old.key[0] != new.key[0]:
         namespaces.insert(0, old.key[0])
-        what, place = What.MOVED, f"{'/'.join(old.key)} → {place}"
+        what = What.MOVED
+        place = f"{'/'.join(old.key)} → {place}"
     shown = None
     if old:
         sides = differences.Side(host, _spec(old), before), differences.Side(host, spec, after)

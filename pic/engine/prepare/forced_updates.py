@@ -26,12 +26,15 @@ def _locked(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
 
 def with_locks(context: RunContext, state: StackState) -> RunContext:
     """Compare again with the locks for which the state vouches: the provider goes by those."""
-    snapshot, label = context.snapshot, context.config.label
+    snapshot = context.snapshot
+    label = context.config.label
     before = snapshot.writes.get(label, NO_WRITES)
-    lock_ids, unconfirmed = dict(before.lock_ids), dict(before.unconfirmed)
+    lock_ids = dict(before.lock_ids)
+    unconfirmed = dict(before.unconfirmed)
     memory = context.memory
     for resource, live in _locked(context):
-        entry, noted = state.resources.get(resource.host), lock_ids.pop(live.pangolin_id, {})
+        entry = state.resources.get(resource.host)
+        noted = lock_ids.pop(live.pangolin_id, {})
         vouched = (
             _vouched(resource, entry) if entry and entry.pangolin_id == live.pangolin_id else {}
         )
@@ -71,7 +74,8 @@ def with_repairs(context: RunContext, state: StackState) -> RunContext:
     updated &= state.resources.keys()
     if not updated:
         return context
-    target, plan = targets.of_hosts(context.settings), context.plan
+    target = targets.of_hosts(context.settings)
+    plan = context.plan
     only = replace(plan, resources=tuple(it for it in plan.resources if it.host in updated))
     repairs = {
         it.name: next_count(last.repairs)

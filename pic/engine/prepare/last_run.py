@@ -17,7 +17,8 @@ from pic.settings.parse import Settings
 
 # Outputs of a stack: the serials of the register, and when the first targeted pass since the last
 # full one was.
-SERIALS, SINCE = "register", "targetedSince"
+SERIALS = "register"
+SINCE = "targetedSince"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 
 

@@ -26,7 +26,8 @@ def moving(context: RunContext, state: StackState) -> dict[str, str]:
         mapping(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
     )
     found = dict(zip(state.buckets, map(text, namespaces), strict=True))
-    now, label = register_namespace(context.settings), context.config.label
+    now = register_namespace(context.settings)
+    label = context.config.label
     # A ConfigMap is named after its stack.
     renamed = {it for it, urn in state.buckets.items() if state.label_of(urn) not in ("", label)}
     return {
@@ -49,7 +50,8 @@ def carried(context: RunContext, state: StackState) -> tuple[RunContext, Registe
         RefusedError: The run would delete the former register, and write no new one.
         ClusterError: The former namespace could not be read.
     """
-    label, newest = context.config.label, context.memory.stored
+    label = context.config.label
+    newest = context.memory.stored
     former = [*_former(context, state)]
     entries = Register()
     for copy in (register.read(it).get(label) for it in (state.config_maps, former)):

@@ -110,7 +110,8 @@ def stale(
         declared: What this run declares in Pangolin itself, by Pulumi name.
     """
     by_identity = {live.identity: live for live in snapshot.live}
-    urns, by_hand = [], relocked(state, snapshot.published)
+    urns = []
+    by_hand = relocked(state, snapshot.published)
     for resource in plan.resources:
         last = state.resources.get(resource.host)
         if last is None or (last.pangolin_id.private and resource.host not in declared):
@@ -157,7 +158,8 @@ def _stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterato
         if live.ours:
             lives.setdefault(record_id(live), []).append(live)
     for record in plan.records:
-        last, found = state.records.get(record_id(record)), lives.get(record_id(record), ())
+        last = state.records.get(record_id(record))
+        found = lives.get(record_id(record), ())
         # An interrupted change leaves a second line next to the recorded one.
         is_as_declared = found and not any(it.is_outdated(record.ip) for it in found)
         if last and last.ip == record.ip and not is_as_declared:

@@ -45,7 +45,9 @@ def kept(context: RunContext, state: StackState) -> RunContext:
 
 def without_inferred(context: RunContext, state: StackState) -> RunContext:
     """Keep out of the state what pic has only found, since no register can note that doubt."""
-    plan, memory, changes = context.plan, context.memory, context.changes
+    plan = context.plan
+    memory = context.memory
+    changes = context.changes
     # Such a host may still need a block. Such a record would only get this cluster's marker.
     needed = {*state.resources, *state.records, *(it.host for it in changes.written)}
 

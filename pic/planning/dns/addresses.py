@@ -40,7 +40,8 @@ class Statuses:
     """Looks up the proxies of sources. A Gateway counts whether or not `pic:gateways` lists it."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
-        self._snapshot, self._settings = snapshot, settings
+        self._snapshot = snapshot
+        self._settings = settings
 
     def addresses(self, source: Ingress, host: str) -> ProxyAddresses:
         """Return the addresses at which a proxy serves a host of a source.

@@ -96,7 +96,8 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
     if any(other.ip == record.ip for other in others):
         return Problem(Reason.RECORD_EXISTS, f"{message} and leaves unchanged", record.host)
     message = f"{message}, but the Ingress requests {record.ip}"
-    reason, effect = Reason.RECORD_CONFLICT, "pic replaces the other record"
+    reason = Reason.RECORD_CONFLICT
+    effect = "pic replaces the other record"
     mode = settings.pihole_take_over
     if ours:
         effect = "Pi-hole has both" if shadowed else "Pi-hole answers with both"
@@ -130,7 +131,8 @@ def plan(
     While a source's request is unreadable, its live record stays as it is.
     """
     if snapshot.records_unread:
-        url, error = snapshot.records_unread.url, snapshot.records_unread.error
+        url = snapshot.records_unread.url
+        error = snapshot.records_unread.error
         message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
         notices.put(Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message))
     for gateway in snapshot.gateways:
@@ -188,8 +190,10 @@ class _RecordPlanner:
         A record's `key` is its host and address family. The records are None if Pi-hole was not
         read.
         """
-        self._snapshot, self._settings = snapshot, settings
-        self._notices, self._memory = notices, memory
+        self._snapshot = snapshot
+        self._settings = settings
+        self._notices = notices
+        self._memory = memory
         self._is_read = snapshot.records is not None
         self._ours: dict[str, dict[HostFamily, LiveRecord]] = {}
         self._others: dict[HostFamily, list[LiveRecord]] = {}
@@ -285,7 +289,8 @@ class _RecordPlanner:
     def _refuse_sources_being_deleted(self, requests: Iterable[DnsRequest]) -> Iterator[DnsRequest]:
         """Refuse the requests of sources that Kubernetes is deleting, and yield all others."""
         for request in requests:
-            ingress, host = request.ingress, request.host
+            ingress = request.ingress
+            host = request.host
             if ingress.going:
                 effect = f"pic creates no DNS record for {host}"
                 notice = deletions.source_notice(ingress, ingress.going, host, effect, "")
@@ -303,7 +308,8 @@ class _RecordPlanner:
         and someone else has a record of that host and family which pic may not take over.
         """
         others = self._others.get(record.key, [])
-        is_live, memory = record.key in self._ours.get(record.host, {}), self._memory
+        is_live = record.key in self._ours.get(record.host, {})
+        memory = self._memory
         if memory.other_stacks and self._is_read:
             stack_problem = stack_conflicts.problem(record, others, memory, is_live=is_live)
             if stack_problem and stack_problem.reason is Reason.HOST_CONFLICT:
@@ -351,7 +357,8 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
     Records whose write failed, or that the register marks as removed (`gone`), do not count. Lines
     that a user has edited in Pi-hole are reported too.
     """
-    memory, snapshot = request.memory, request.snapshot
+    memory = request.memory
+    snapshot = request.snapshot
     if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
         return
     about = Ref("Pi-hole", "", request.settings.pihole_url)

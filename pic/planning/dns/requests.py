@@ -255,7 +255,8 @@ def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) 
     """Return the DNS records that the sources request, whoever gets them in the end."""
     statuses = Statuses(snapshot, settings)
     sources = (ingress for ingress in snapshot.ingresses if ingress.kind in SOURCE_KINDS)
-    requests, refused = [], []
+    requests = []
+    refused = []
     for ingress in sorted(sources, key=lambda ingress: ingress.age):
         for found in _requests_of(ingress, statuses, settings, notices):
             if isinstance(found, RefusedClaim):
@@ -352,7 +353,8 @@ def _hosts(
             f" {HOSTS}"
         )
         return (), [RefusedClaim(ingress, "", Problem(Reason.NO_HOSTS, message))]
-    hosts, refused = [], []
+    hosts = []
+    refused = []
     for name in map(str.strip, written):
         # `_` is nginx's name for any host.
         if name in ("", "_"):
@@ -362,7 +364,8 @@ def _hosts(
             host = normalise(name)
             problem = host_problem(host, settings)
         except UnusableHostError as error:
-            host, problem = "", str(error)
+            host = ""
+            problem = str(error)
         if "*" in name:
             problem = f"Pi-hole has no wildcard records: list each name in {HOSTS}"
         if problem:
@@ -391,9 +394,11 @@ def _addresses(
     They come from the annotation `target-ip`, or else from `pic:piholeTargetIp`. The result is None
     if neither names an address, so that the proxy's status decides.
     """
-    source, text = TARGET_IP, ingress.annotations.get(TARGET_IP)
+    source = TARGET_IP
+    text = ingress.annotations.get(TARGET_IP)
     if text is None:
-        source, text = wording.setting("piholeTargetIp"), settings.pihole_target_ip
+        source = wording.setting("piholeTargetIp")
+        text = settings.pihole_target_ip
         if text in ("", FROM_STATUS):
             return None
     try:

@@ -46,7 +46,8 @@ def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> 
     stack loses, the reason is `HOST_CONFLICT`, which forbids its record. If it wins, the reason is
     `CREATED_TWICE`, which is still reported for a while after the loser has removed its record.
     """
-    conflict, own = conflicts.of_record(name, foreign, memory), memory.stored.records.get(name)
+    conflict = conflicts.of_record(name, foreign, memory)
+    own = memory.stored.records.get(name)
     if own and not own.gone and not foreign:
         # Only our record is left. Another stack's entry may also stem from a takeover, so count
         # only the stacks that removed their record because they lost a conflict.
@@ -54,7 +55,8 @@ def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> 
         conflict = conflicts.recent(own, losers, memory)
     if conflict is None:
         return None
-    own, other = conflict.own, conflict.other
+    own = conflict.own
+    other = conflict.other
     message = (
         f"this stack created the DNS record of {own.host} with {own.ip}, and stack {other.stack}"
         f" created it with {other.entry.ip}. {conflict.resolution}"

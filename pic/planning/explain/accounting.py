@@ -61,7 +61,8 @@ class Accountant:
     """Looks up what the plan has for each host, and what the log says about it."""
 
     def __init__(self, plan: Plan, log: FullDecisionLog) -> None:
-        self._log, self._desired = log, log.desired
+        self._log = log
+        self._desired = log.desired
         self._refused_hosts = by_source(log.desired.refused_hosts)
         self._refused_records = by_source(log.desired.refused_records)
         self._resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
@@ -76,7 +77,8 @@ class Accountant:
         If the Ingress is not selected, its DNS records count in place of hosts. If it asks for none
         either, it is ignored, and the account says why.
         """
-        about, key = ingress.about, ingress.key
+        about = ingress.about
+        key = ingress.key
         if self._log.last(Selected, key):
             fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NO_HOSTS),)
             return _account_from_hosts(about, fates, ingress.origin)

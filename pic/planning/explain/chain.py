@@ -294,7 +294,8 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:
         return
     entry = explained.entry
-    message, fix = "the host is blocked", _how_to_reopen(explained)
+    message = "the host is blocked"
+    fix = _how_to_reopen(explained)
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"

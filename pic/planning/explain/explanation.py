@@ -184,7 +184,8 @@ def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
 
 _DEFAULTS = Settings()
 _BEST_FIRST = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
-DEFAULT, LIVE = "default", "live object"
+DEFAULT = "default"
+LIVE = "live object"
 _LOCK_OF_ANNOTATION = {name: lock for lock, name in SECRET_REFS.items()}
 
 
@@ -385,13 +386,16 @@ class Explainer:
         claimants = tuple(
             sorted(self._claimants(host), key=lambda it: _BEST_FIRST.index(it.fate.ending))
         )
-        resource, change = index.resources.get(host), index.changes.get(host)
+        resource = index.resources.get(host)
+        change = index.changes.get(host)
         held_changes = tuple(index.held.get(host, ()))
 
         # The outcome for the host, and the reason if it is not exposed.
-        ending, stop = (Ending.HELD if held_changes else None), Stop()
+        ending = Ending.HELD if held_changes else None
+        stop = Stop()
         if claimants:
-            ending, stop = claimants[0].fate.ending, claimants[0].fate.stop
+            ending = claimants[0].fate.ending
+            stop = claimants[0].fate.stop
         elif change and change.action is Action.REMOVE:
             stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
 
@@ -402,7 +406,8 @@ class Explainer:
             live = index.live_by_key.get(claimed_host.live.key, claimed_host.live)
         if resource and resource.held:
             # The guard keeps the host, although perhaps no source asks for it any more.
-            live, ending = live or index.live_by_key.get(resource.key), Ending.HELD
+            live = live or index.live_by_key.get(resource.key)
+            ending = Ending.HELD
         virtual_host = None
         if live and self.settings.has_proxies:
             virtual_host = self._virtual_hosts.at(live)

@@ -200,7 +200,8 @@ class _Mover:
         # cert-manager and ingress-nginx make more Ingresses for a host. They do not move.
         if selection.ignored(source):
             return False
-        controller, class_name = self._controller, selection.class_of(source)
+        controller = self._controller
+        class_name = selection.class_of(source)
         # The annotations of the source, and the protections in its fields and on its backends.
         keys = (*source.annotations, *(it.key for it in source.foreign_protections))
         if _has_annotation_of(keys, controller):

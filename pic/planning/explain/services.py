@@ -18,7 +18,9 @@ class Services:
     """Checks the backends of hosts."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings, endpoints: Endpoints) -> None:
-        self._snapshot, self._settings, self._endpoints = snapshot, settings, endpoints
+        self._snapshot = snapshot
+        self._settings = settings
+        self._endpoints = endpoints
         self._services = snapshot.services_by_key()
         self._unreadable = {
             (it.namespace, it.name): it.problem for it in snapshot.unreadable if it.kind == SERVICE
@@ -35,7 +37,8 @@ class Services:
             message = f"{target.ip}:{target.port} is not the address of a Service"
             yield Step(Link.SERVICE, State.NOT_CHECKED, message)
             return
-        service, number = self._services.get((found.namespace, found.service)), target.port
+        service = self._services.get((found.namespace, found.service))
+        number = target.port
         if service and service.headless:
             # A headless Service resolves to its pods, so the backend has the pods' port. Find the
             # Service port with that targetPort.
@@ -89,7 +92,8 @@ class Services:
         if why := self._endpoints.why_unread(service.namespace):
             return Step(Link.ENDPOINTS, State.NOT_CHECKED, why)
         key = service.namespace, service.name
-        title, selector = f"Service {'/'.join(key)}", self._endpoints.selectors.get(key, "")
+        title = f"Service {'/'.join(key)}"
+        selector = self._endpoints.selectors.get(key, "")
         endpoints = self._endpoints.of_service.get(key, ())
         ready = [it for it in endpoints if it.is_ready]
         if not endpoints:

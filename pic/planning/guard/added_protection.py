@@ -74,7 +74,8 @@ def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy)
     `kept` declares the host as it is live. If a login is added, the requested rules are added too,
     unless they would let in someone new.
     """
-    in_force, policy = effective_access.after(kept, live), kept.spec.policy
+    in_force = effective_access.after(kept, live)
+    policy = kept.spec.policy
     if requested.blocked:
         policy = replace(policy, blocked=True)
     # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
@@ -103,7 +104,8 @@ def _requested_protection(
         may_use_admin_login: Whether to use the login for administrators if the source asks for a
             login that pic cannot set.
     """
-    options, secrets = selection.options_of(source, request.settings), request.snapshot.secrets
+    options = selection.options_of(source, request.settings)
+    secrets = request.snapshot.secrets
     requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
     # Only the Integration API can set a whitelist or a lock. Either would let the people of the
     # source in, so it must be known to belong to the host.
@@ -130,8 +132,10 @@ class _Protectors:
     """Finds the sources and Gateways that may add protection to a live host."""
 
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
-        self._snapshot, self._settings = request.snapshot, request.settings
-        self._memory, self.refused = request.memory, by_source(desired.refused_hosts)
+        self._snapshot = request.snapshot
+        self._settings = request.settings
+        self._memory = request.memory
+        self.refused = by_source(desired.refused_hosts)
         # The list also has ListenerSets. Only those have a parent.
         gateways = (it.source for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in gateways}

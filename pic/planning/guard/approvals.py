@@ -24,7 +24,8 @@ class Approvals:
     """
 
     def __init__(self, request: PlanRequest, digests: Digests, desired: Desired) -> None:
-        self._request, self._digests = request, digests
+        self._request = request
+        self._digests = digests
         self._approved_moves = desired.approved_moves
         self._given = set(request.settings.acknowledge.split(",")) - {""}
         # Planning has already used the digests that approve a move or a further owner.
@@ -68,7 +69,8 @@ class Approvals:
         """
         if not self._given:
             return []
-        digests, approved = self._digests, []
+        digests = self._digests
+        approved = []
         for digest, of_one_cause in digests.for_all(warnings).items():
             if self._use(digest):
                 approved += of_one_cause

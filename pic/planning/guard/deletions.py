@@ -80,7 +80,9 @@ class Deletions:
         verdicts: Verdicts,
         changes: Sequence[GuardedChange],
     ) -> None:
-        self._request, self._desired, self._verdicts = request, desired, verdicts
+        self._request = request
+        self._desired = desired
+        self._verdicts = verdicts
         self.at_stake: set[str] = set()
         self.postponed: list[GuardedChange] = []
         self.closing: dict[str, str] = {}
@@ -184,7 +186,8 @@ def close(
     """
     to_close: dict[str, HostSubject] = {}
     for name in hosts.closed:
-        declared, host = builder.resources.get(name), hosts.live(name)
+        declared = builder.resources.get(name)
+        host = hosts.live(name)
         # `held` means that the host is declared in its live form, and not as a source asks.
         if host and declared and declared.held:
             to_close[name] = host

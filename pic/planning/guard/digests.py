@@ -83,7 +83,8 @@ class Digests:
         `legacy_difference` in release 0.2, and `older_difference`, if there is one, before that.
         Release 0.3 differs only for a change at a proxy. None of them, nor 0.4, covers a loss.
         """
-        entry, legacy = change.subject.entry, change.legacy_difference
+        entry = change.subject.entry
+        legacy = change.legacy_difference
         difference = legacy if change.cause else change.difference
         return (
             self.of(replace(change, difference=difference, cause="", loses=())),

@@ -28,7 +28,8 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
     mark keeps the change held even in a run that is within the limit, until someone raises the
     limit.
     """
-    name, register = change.subject.id, memory.register
+    name = change.subject.id
+    register = memory.register
     entry = register.hosts.get(name) or register.records.get(name)
     current = _mark(change.verdict, memory.limits.settings)
     if entry is None or not current:

@@ -285,7 +285,8 @@ def _hold_widenings(
         wanted: The access that the host would have without the hold.
     """
     # `restrict` takes from `wanted` each part that only keeps visitors out.
-    policy, live = restrict(allowed, wanted), host.current
+    policy = restrict(allowed, wanted)
+    live = host.current
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
     # pic clears only the parts that are `managed`. So a part that pic set earlier stays managed,

@@ -28,7 +28,8 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
 
     `held` has the changes of its host from `by_host`. It may contain `change` itself.
     """
-    host, others = change.subject, [it for it in held if it is not change]
+    host = change.subject
+    others = [it for it in held if it is not change]
     if not others or not isinstance(host, HostSubject) or change.verdict in REMOVALS:
         return True
     if change.verdict is Verdict.MOVED and host.planned_move() and not change.foreign_locks:

@@ -94,7 +94,9 @@ class _Guard:
     def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
         self._inventory = Inventory(request.snapshot.live, request.memory)
         request = _with_renamed_hosts(request, desired, self._inventory)
-        self._request, self._desired, self._notices = request, desired, notices
+        self._request = request
+        self._desired = desired
+        self._notices = notices
         self._requested = {resource.host: resource for resource in desired.resources}
         kept_live = _kept_live(desired, self._requested, self._inventory, notices)
         self._hosts = HostSubjects(request, self._inventory, self._requested | kept_live)
@@ -199,7 +201,9 @@ class _Guard:
 
         A new block, or a login for a host that had none, is deployed even during a hold.
         """
-        request, hosts, notices = self._request, self._hosts, self._notices
+        request = self._request
+        hosts = self._hosts
+        notices = self._notices
         builder = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
         builder.hold(decision.held)
         # The run is refused as a whole, so it may deploy nothing but new protection.
@@ -234,7 +238,8 @@ class _Guard:
         live = self._hosts.current(resource)
         if live is None or not effective_access.keeps(resource, live):
             return resource
-        live_policy, declared = live.policy, resource.spec.policy
+        live_policy = live.policy
+        declared = resource.spec.policy
         # If login and rules come from a policy that is `shared` in Pangolin, none of them is pic's.
         if live_policy.shared:
             set_by_others = replace(unmanaged.of(live_policy, OPEN), sso=live_policy.sso)
@@ -256,7 +261,9 @@ class _Guard:
 
     def remember(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
         """Return the register that the run writes; None if the run may not write one."""
-        request, hosts, of_hosts = self._request, self._hosts, decision.of_hosts
+        request = self._request
+        hosts = self._hosts
+        of_hosts = decision.of_hosts
         snapshot = request.snapshot
         # Pangolin's list of roles and users, if the run has read it.
         members = snapshot.published.members if snapshot.published else None
@@ -309,7 +316,9 @@ class _Guard:
         It also warns of widenings that pass without an approval, of routes that a proxy exposes,
         and of digests that approve nothing.
         """
-        request, notices, resources = self._request, self._notices, builder.resources
+        request = self._request
+        notices = self._notices
+        resources = builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.after(register, decision.approved_ids)
         held_changes = [_with_notes(it, builder) for it in decision.held]
@@ -375,7 +384,8 @@ def _reported(
     by_host = joint_changes.by_host(held)
     for change in held:
         host = change.subject.id
-        of_host, together_with = by_host.get(host, []), []
+        of_host = by_host.get(host, [])
+        together_with = []
         if host in stuck_moves or not joint_changes.can_pass(change, of_host):
             together_with = [digests.of(it) for it in of_host if it is not change]
         if host in stuck_moves:
@@ -389,7 +399,8 @@ def _as_held(change: GuardedChange, digest: str) -> Held:
     `difference` is the old and the new value. `meanwhile` says in words what becomes of the subject
     during the hold. `opens` is true if the change would make the host public.
     """
-    name, namespace = change.subject.id, change.subject.entry.namespace
+    name = change.subject.id
+    namespace = change.subject.entry.namespace
     return Held(
         name,
         change.verdict,
@@ -411,7 +422,8 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
     about the routes of a proxy. `meanwhile` says if the subject is removed for now, because its old
     owner no longer asks for it, as in "is removed, and stays reserved for shop (login)".
     """
-    name, live = change.subject.id, change.subject.live
+    name = change.subject.id
+    live = change.subject.live
     if change.closes:
         return change
     if name in builder.withheld and change.verdict is not Verdict.SHARED:
@@ -455,7 +467,8 @@ def _notice(change: GuardedChange) -> Notice:
     It reads like "a.example.com stays in shop (login): REASON. The change is held until you approve
     it".
     """
-    name, old = change.subject.id, change.difference[0]
+    name = change.subject.id
+    old = change.difference[0]
     message = (
         f"{name} {_verb(change)} {old}: {change.reason}. The change is held until you approve it"
     )
@@ -488,7 +501,8 @@ def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
     A held move may pass when the old owner's reservation of the name ends. A held removal may pass
     whenever an earlier removal leaves `pic:removalWindow`, and so stops counting towards the limit.
     """
-    memory, moments = request.memory, []
+    memory = request.memory
+    moments = []
     for name in ids_of(it for it in held if it.verdict is Verdict.MOVED):
         entry = memory.entry(name) or memory.last_record(name)
         if entry and entry.gone:

@@ -22,7 +22,8 @@ def restrict(
     if its Service asks for protection or is switched off. Nothing is created. DNS records stay as
     they are. `builder.untouched` gets the names whose register entries must not change.
     """
-    plan, register = Plan(tuple(builder.resources.values())), request.memory.register
+    plan = Plan(tuple(builder.resources.values()))
+    register = request.memory.register
     # What the run would create, change or remove if it were not refused.
     changed = between(
         request.snapshot,
@@ -57,7 +58,8 @@ def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
     Nothing is added if the host is not planned, would move to another namespace, or has to be
     withheld even in its live form.
     """
-    kept, planned = as_it_is(host), builder.resources.get(host.id)
+    kept = as_it_is(host)
+    planned = builder.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept
     if planned is None or host.is_moved_by(planned):

@@ -23,7 +23,9 @@ from pic.planning.ownership.next_register import RegisterBuilder
 # A new entry, and the old one that stays if the new one does not fit.
 EntryChange = tuple[AnyEntry, AnyEntry | None]
 # In bytes. Only namespaces with a small share of a bucket may fill it beyond _SOFT_LIMIT.
-_HARD_LIMIT, _SOFT_LIMIT, _SMALL_SHARE_BYTES = 1_000_000, 900_000, 32_000
+_HARD_LIMIT = 1_000_000
+_SOFT_LIMIT = 900_000
+_SMALL_SHARE_BYTES = 32_000
 # What an entry may gain in any case: a login, a block, and the time and cause of a removal.
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
@@ -52,7 +54,8 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     )
     register = builder.register(resources, records, {})
     ingresses = request.snapshot.sources_by_key()
-    obstacles, refused = dict(desired.obstacles), list(desired.refused_records)
+    obstacles = dict(desired.obstacles)
+    refused = list(desired.refused_records)
     for entries in register.by_bucket().values() if register else ():
         for entry, old in _left_out(*_fixed_and_optional(request, inventory, entries, resources)):
             message = (
@@ -95,7 +98,8 @@ def _keep_host(
         owners = kept.owners or tuple(
             it for it in wanted.owners if (it.namespace, it.entry) == old_source
         )
-        live, requested = kept.spec.http, wanted.spec.http
+        live = kept.spec.http
+        requested = wanted.spec.http
         http = replace(
             live,
             sso=requested.sso or live.sso,
@@ -161,14 +165,16 @@ def _fixed_and_optional(
     for entry in entries:
         old: AnyEntry | None
         if entry.gone:
-            old, is_optional = None, False
+            old = None
+            is_optional = False
         elif isinstance(entry, HostEntry):
             old = register.hosts.get(entry.host)
             # A live host needs an entry in any case.
             is_unregistered = old is None and bool(inventory.ours_for(entry.host))
             is_optional = not (resources[entry.host].held or is_unregistered)
         else:
-            old, is_optional = register.records.get(entry.record), True
+            old = register.records.get(entry.record)
+            is_optional = True
         if is_optional and (old is None or _long_parts(old) != _long_parts(entry)):
             changes.append((entry, old))
         else:
@@ -228,7 +234,8 @@ def _count_fitting(
 
 def _bucket_size(fixed: list[AnyEntry], changes: list[EntryChange], count: int) -> int:
     """Return the bytes that a bucket needs if only the first `count` changes are made."""
-    made, left_out = changes[:count], changes[count:]
+    made = changes[:count]
+    left_out = changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
     # Each present entry keeps spare room for a later login, block or removal.
     reserved = _SPARE_BYTES * sum(not it.gone for it in entries)

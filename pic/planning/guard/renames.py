@@ -33,7 +33,8 @@ def with_inherited_entries(
     `removed` has the hosts of the register that no source gets, whether they are live, closed or
     gone. A new host is the rename of one that had the same source and, if it is known, backend.
     """
-    memory, hosts = request.memory, dict(request.memory.register.hosts)
+    memory = request.memory
+    hosts = dict(request.memory.register.hosts)
     added = [it for it in desired.resources if not it.adopts and _is_new(it, request)]
     if not added:
         return request
@@ -56,7 +57,8 @@ def with_inherited_entries(
 def _protected(removed: Sequence[str], memory: Memory, inventory: Inventory) -> Iterator[HostEntry]:
     """Yield the entry of each removed host whose protection pic remembers, with all of that."""
     for host in removed:
-        entry, lives = memory.register.hosts[host], inventory.ours_for(host)
+        entry = memory.register.hosts[host]
+        lives = inventory.ours_for(host)
         if lives and lives[0].is_observed:
             entry = with_protection_by_others(entry, effective_access.approved(entry, lives))
         elif lives and not (entry.proxy and entry.proxy.logins):
@@ -78,7 +80,8 @@ def _have_successors(
 
     Their renames are then complete, and a further host is only a second name beside those.
     """
-    memory, old = request.memory, old_names[0]
+    memory = request.memory
+    old = old_names[0]
     since = min(_left_at(it, memory) for it in old_names)
     successors = 0
     for resource in desired.resources:

@@ -97,7 +97,8 @@ def _new_records(
     for name, planned in records.planned.items():
         if name in records.live_ids or not planned.owners:
             continue
-        owner, entry = planned.owners[0], request.memory.last_record(name)
+        owner = planned.owners[0]
+        entry = request.memory.last_record(name)
         if entry is None or entry.namespace not in ("", owner.namespace):
             subject = RecordSubject(
                 name, entry or RecordEntry(name, "", owner.namespace), None, planned

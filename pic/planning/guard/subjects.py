@@ -152,7 +152,8 @@ class HostSubject:
 
     def planned_move(self) -> "GuardedChange | None":
         """Return the move to another namespace that the plan makes; None if the host stays."""
-        entry, planned = self.entry, self.planned
+        entry = self.entry
+        planned = self.planned
         if planned is None or not moves.is_move(entry, planned):
             return None
         old, new = _with_stack(entry.namespace, self.stack), planned.namespace
@@ -285,7 +286,8 @@ class RecordSubject:
 
     def planned_move(self) -> "GuardedChange | None":
         """Return the move to another namespace that the plan makes; None if the record stays."""
-        entry, planned = self.entry, self.planned
+        entry = self.entry
+        planned = self.planned
         if planned is None or not planned.owners or not entry.namespace:
             return None
         owner = planned.owners[0]
@@ -306,7 +308,8 @@ class RecordSubject:
         It is also None if the record has its address from the same proxy as before. Then only the
         proxy's own address has changed, which needs no approval.
         """
-        live, planned = self.live, self.planned
+        live = self.live
+        planned = self.planned
         if planned and planned.proxy and planned.proxy == self.entry.proxy:
             return None
         return (live.ip, planned.ip) if live and planned and live.ip != planned.ip else None
@@ -401,8 +404,10 @@ class HostSubjects:
     def __init__(
         self, request: PlanRequest, inventory: Inventory, planned: Mapping[str, Resource]
     ) -> None:
-        self._settings, self._snapshot = request.settings, request.snapshot
-        self._memory, self._inventory = request.memory, inventory
+        self._settings = request.settings
+        self._snapshot = request.snapshot
+        self._memory = request.memory
+        self._inventory = inventory
         self._ours = inventory.ours
         self.planned = planned
         # The planned hosts that are live or registered.
@@ -492,7 +497,8 @@ class HostSubjects:
         The answer is False if only the host's object moves, because its owner starts or stops using
         a Gateway in another namespace.
         """
-        known, planned = self.known[host], self.planned[host]
+        known = self.known[host]
+        planned = self.planned[host]
         # If the entry names no owners, the namespace of the object may still ask through a Gateway.
         if not set(known.owners).isdisjoint(planned.tenants):
             return False
@@ -630,7 +636,8 @@ class RecordSubjects:
         of_unreadable_sources: Collection[str],
     ) -> None:
         self._of_unreadable_sources = of_unreadable_sources
-        self._snapshot, self._memory = request.snapshot, request.memory
+        self._snapshot = request.snapshot
+        self._memory = request.memory
         records = request.snapshot.records
         self._live = {record_id(it): it for it in markers.managed_records(records or (), planned)}
         self.planned = planned
@@ -698,7 +705,8 @@ class RecordSubjects:
 
         If the record is not live and another stack had it last, the entry is that stack's.
         """
-        live, planned = self._live.get(name), self.planned.get(name)
+        live = self._live.get(name)
+        planned = self.planned.get(name)
         if live is None and (inherited := self._memory.inherited_record(name)):
             return RecordSubject(name, inherited.entry, None, planned, inherited.stack)
         entry = self._memory.record(name) or RecordEntry(name, "", "")

@@ -28,13 +28,15 @@ def with_reach(
     That change replaces all others of its host, and has their reasons. The register has no entry
     for a resource that is not taken over, so it could not keep the approval of only some of them.
     """
-    snapshot, found = request.snapshot, list(changes)
+    snapshot = request.snapshot
+    found = list(changes)
     if not any(it.offered for it in snapshot.live):
         return found
     virtual_hosts = VirtualHosts(snapshot, request.settings)
     cluster_sites = cluster_addresses.resolving_sites(snapshot, request.settings.cluster_sites)
     for planned in hosts.planned.values():
-        live, host = hosts.current(planned), hosts.with_history(planned)
+        live = hosts.current(planned)
+        host = hosts.with_history(planned)
         if not (live and live.offered and host and snapshot.published):
             continue
         detail = snapshot.published.detail(live.pangolin_id)

@@ -52,8 +52,10 @@ class Verdicts:
         desired: Desired,
         approved_moves: Collection[str] = (),
     ) -> None:
-        self._request, self._desired = request, desired
-        self._subjects, self._limits = subjects, request.memory.limits
+        self._request = request
+        self._desired = desired
+        self._subjects = subjects
+        self._limits = request.memory.limits
         self._moves = self._held_by_limit(self._moved(), self._limits.moves, "maxMoves")
 
         # What its old owner no longer asks for is removed while its move waits for an approval.
@@ -142,7 +144,8 @@ class Verdicts:
         A port must close if its Service asks for protection or is off, or the port policy forbids
         it.
         """
-        port, policy = subject.port, self._request.settings.port_policy
+        port = subject.port
+        policy = self._request.settings.port_policy
         if port is None or not subject.namespace:
             return False
         is_closed_by_service = (subject.namespace, subject.id) in self._desired.closed_ports
@@ -244,7 +247,8 @@ class Verdicts:
             if subject.id in moving or self._is_closed_port(subject):
                 continue
             if old_and_new := subject.other_address():
-                for_report, too_many = old_and_new, "records would change"
+                for_report = old_and_new
+                too_many = "records would change"
                 if isinstance(subject, HostSubject):
                     for_report = subject.with_tunnels(old_and_new)
                     too_many = "hosts would change their backend or tunnel"
@@ -280,7 +284,8 @@ class Verdicts:
         `pic:removalWindow` count too. If a removal exceeds the limit only because of those, it
         `passes_in_time`.
         """
-        subjects, memory = self._subjects, self._request.memory
+        subjects = self._subjects
+        memory = self._request.memory
         new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
         # The claim of another namespace may be held, so it must not erase an earlier removal.
         moving = {it.id for it in subjects.known.values() if it.planned_move()}

@@ -63,7 +63,8 @@ def changes(
     for name, resource in hosts.planned.items():
         if (host := hosts.with_history(resource)) is None:
             continue
-        before, wanted = host.approved, effective_access.after(resource, host.current)
+        before = host.approved
+        wanted = effective_access.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
         if needing_approval(before, wanted):
@@ -82,7 +83,8 @@ def default_logins(
     request: PlanRequest, planned: Mapping[str, Resource], declared: Collection[str]
 ) -> set[str]:
     """Return the declared hosts whose login, if they have one, came from `pic:defaultLogin`."""
-    entries, is_on = request.memory.register.hosts, request.settings.default_login
+    entries = request.memory.register.hosts
+    is_on = request.settings.default_login
     had_default_login = {
         host for host in declared if host in entries and entries[host].login_by_default
     }
@@ -242,7 +244,8 @@ class _WidenedHost:
         for. The reason says which annotations the sources have dropped, or else that no source asks
         for them.
         """
-        host, what = self.host, " and ".join(lost)
+        host = self.host
+        what = " and ".join(lost)
         locks = host.entry.access.locks
         lost_annotations = [change_reasons.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
@@ -282,9 +285,11 @@ class _WidenedHost:
         `found` has its widenings. `lost` has `LOGIN` or `BLOCK` if the host loses those too.
         """
         # This one approval covers all of the new access, so the difference must name that access.
-        kept_while_held, label_prefix = _STAYS[Part.PRIVATE], "on the internet: "
+        kept_while_held = _STAYS[Part.PRIVATE]
+        label_prefix = "on the internet: "
         if self.wanted.private:
-            kept_while_held, label_prefix = "login on the internet", ""
+            kept_while_held = "login on the internet"
+            label_prefix = ""
         # The first label is for reports, and the second for the digests of release 0.2.
         labels = protections.shown(self.wanted), protections.token(self.resource.spec.policy)
         _, widenings_in_words = _difference(found)
@@ -368,7 +373,8 @@ def report_unapproved(
     if request.settings.max_weakened is not None or request.protects_only:
         return
     for change in unapproved_widenings:
-        subject, host = change.subject, change.subject.id
+        subject = change.subject
+        host = change.subject.id
         if not isinstance(subject, HostSubject) or host not in declared:
             continue
         after = effective_access.after(declared[host], subject.current)

@@ -41,7 +41,8 @@ def notices(request: PlanRequest) -> Iterator[Notice]:
 
     The backend of that host may have received the API key, so the key must be replaced.
     """
-    host, memory = of(request.settings), request.memory
+    host = of(request.settings)
+    memory = request.memory
     if not host:
         return
     entry = memory.register.hosts.get(host)

@@ -16,7 +16,8 @@ def claims_of(
     request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
 ) -> Claims:
     """Return the hosts and ports that each source asks for, whoever gets them in the end."""
-    snapshot, settings = request.snapshot, request.settings
+    snapshot = request.snapshot
+    settings = request.settings
     reader = ClaimReader(rules, inventory, settings, notices)
     for source in snapshot.ingresses:
         for rule in source.rules:

@@ -74,7 +74,8 @@ def split_host(
     # A host below the domain of the annotation is split there. Any other host keeps its subdomain
     # and moves below that domain.
     if names.is_under(host, options.domain) or base == options.domain:
-        base, unverified = options.domain, False
+        base = options.domain
+        unverified = False
     subdomain = options.subdomain or names.subdomain(host, base)
     return Split(options.domain, subdomain, unverified, DomainBasis.ANNOTATION)
 
@@ -303,7 +304,8 @@ class ClaimReader:
     ) -> None:
         self.rules = rules
         self.inventory = inventory
-        self.settings, self._api_host = settings, api_host.of(settings)
+        self.settings = settings
+        self._api_host = api_host.of(settings)
         self.notices = notices
         self.claimants: dict[Key, Ingress] = {}
         self.ignored: dict[Key, Stop] = {}
@@ -386,7 +388,8 @@ class ClaimReader:
         # Only the Integration API (`named_sites`) can give one host several tunnels.
         if "," in selected.tunnel and not self.settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
-        ingress, options = selected.ingress, selected.options
+        ingress = selected.ingress
+        options = selected.options
         by_host = self._paths_by_host(ingress)
         # `unusable` is the problem of the first annotation that pic cannot read.
         problem = options.unusable if options.hosts_unknown else None
@@ -471,7 +474,8 @@ class ClaimReader:
         (`options.moves`). If that name is invalid, the host is refused and nothing is yielded. If
         it is uncertain, each live host of the source gets a claim that waits instead.
         """
-        ingress, options = selected.ingress, selected.options
+        ingress = selected.ingress
+        options = selected.options
         tunnel = self._tunnel(selected, host)
         domain, subdomain, unverified, basis = split_host(host, options, tunnel, self.settings)
         try:
@@ -508,7 +512,8 @@ class ClaimReader:
         Some targets (`live_keep`) let a live host stay on its tunnel, and `keep` returns that
         tunnel or None. Otherwise `find` looks up the name that the source or the settings give.
         """
-        home, is_renamed = selected.ingress.home, selected.options.moves
+        home = selected.ingress.home
+        is_renamed = selected.options.moves
         if self.rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
                 tunnel = self.rules.keep(selected.tunnel, home, ref)
@@ -524,7 +529,8 @@ class ClaimReader:
 
         Without a live object, the tunnel is the one in the register.
         """
-        ingress, options = selected.ingress, selected.options
+        ingress = selected.ingress
+        options = selected.options
         candidates = self.inventory.candidates(host, [ingress])
         # Annotations may rename the host, so any live object of the source may be this host.
         if options.moves:

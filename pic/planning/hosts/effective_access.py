@@ -76,7 +76,8 @@ def approved(
     """
     if not objects:
         return _with_possible_rules(entry.policy)
-    in_force, set_by_pic = found(objects[0]), _with_possible_rules(entry.declared)
+    in_force = found(objects[0])
+    set_by_pic = _with_possible_rules(entry.declared)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot
     # write (`withheld`). Those are temporary, so they do not count. But pic sets such a login only
     # in place of another one.
@@ -132,7 +133,8 @@ def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:
 
 def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
     """Return pic's rules with each `deny` rule that someone has added, at its live position."""
-    rules, position = list(own), 0
+    rules = list(own)
+    position = 0
     for rule in live:
         if rule not in rules and rule.action == DENY and rule.is_possible:
             rules.insert(position, rule)

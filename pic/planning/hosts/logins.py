@@ -31,7 +31,8 @@ def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
     The host is returned unchanged if a source says anything about a login, if it is a TCP or UDP
     port, or if it is already deployed without a login.
     """
-    claims, live = claimed.claims, claimed.live
+    claims = claimed.claims
+    live = claimed.live
     is_decided = any(
         it.sso or it.no_sso or it.lock_unreadable or access_merge.has_other_login(it)
         for it in claimed.options
@@ -144,7 +145,8 @@ def report(
     """
     host = claimed.host
     # `shortfall` has words such as "is still open to everyone", or is empty.
-    is_open, shortfall = False, ""
+    is_open = False
+    shortfall = ""
     if resource and resource.held:
         is_open, shortfall = _remaining_exposure(claimed, resource, inventory)
     meanwhile = claimed.without_resource
@@ -192,7 +194,8 @@ def _unread_secrets(resource: Resource) -> Iterator[Problem]:
 
 def _gains_in_words(claimed: ClaimedHost, resource: Resource) -> str:
     """Return what a held host gains, in words like "gets sso, and otherwise stays as it is"."""
-    before, planned_http = (claimed.live or resource).spec, resource.spec.http
+    before = (claimed.live or resource).spec
+    planned_http = resource.spec.http
     gains = {
         "sso": planned_http.sso and not before.http.sso,
         "the block": planned_http.block_access and not before.http.block_access,

@@ -137,7 +137,8 @@ class Merger:
 
         A new host then gets no resource. A live one keeps its list, and the guard blocks it.
         """
-        claimed, requested = merged.claimed, merged.requested
+        claimed = merged.claimed
+        requested = merged.requested
         if not access_merge.has_rule_conflict(claimed.claims):
             return merged
         # A resource that pic would take over (`offered`) stays as others have made it.
@@ -189,13 +190,15 @@ class Merger:
         An example is nginx's `auth-url`, which Pangolin does not apply. If `pic:foreignProtection`
         is `hold` and something new would be exposed, the returned host is held or has no resource.
         """
-        claimed, resource = merged.claimed, merged.resource
+        claimed = merged.claimed
+        resource = merged.resource
         claims = [claim for claim in claimed.claims if claim.options.foreign_protection]
         if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
             return merged
         waiting = {claim.ingress.key for claim in self._claims_to_hold(claimed, claims, resource)}
         for claim in claims:
-            hold, is_live = claim.ingress.key in waiting, claimed.live is not None
+            hold = claim.ingress.key in waiting
+            is_live = claimed.live is not None
             problem = foreign_annotations.unprotected(
                 claimed.host, claim.options, hold=hold, is_live=is_live
             )
@@ -319,11 +322,13 @@ class Merger:
         elif entry and entry.closed:
             # The guard has set the block of a closed host too, and keeps it while the host is held.
             spec = replace(spec, http=replace(spec.http, block_access=entry.block_access))
-        http, asked = spec.http, self._access(claimed)
+        http = spec.http
+        asked = self._access(claimed)
         sso, block = self._sso_and_block(claimed, asked)
         # The target has `sso` and a block. A held host may gain them, and keeps those it has.
         if self.schema.protection:
-            sso, block = bool(http.sso) or sso, bool(http.block_access) or block
+            sso = bool(http.sso) or sso
+            block = bool(http.block_access) or block
         # The target also has roles, users, whitelists, rules and passwords.
         if self.schema.access:
             access = self._held_access(claimed, asked, spec, has_login=has_login)
@@ -447,7 +452,8 @@ class Merger:
         if claimed.live is None and (reserved := self.rules.reserved(host)):
             return reserved
         if other := self.inventory.blocking(host, claimed.live):
-            kind, advice = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
+            kind = self.inventory.owner_kinds[other.key]
+            advice = self._adoption_advice(other.key)
             # The target may word this conflict itself.
             applicant = Applicant(host, oldest.ingress.home, bool(oldest.options.access.private))
             target_problem = self.rules.taken(applicant, other, kind, advice)
@@ -528,10 +534,12 @@ class Merger:
             ingress = claim.ingress
             if deletion := ingress.going:
                 # With `now`, a slow deletion becomes urgent. That matters only for a live host.
-                effect, now = f"pic creates nothing new for {claimed.host}", ""
+                effect = f"pic creates nothing new for {claimed.host}"
+                now = ""
                 if claimed.live:
                     kind = claimed.claims[0].ingress.kind
-                    effect, now = f"{claimed.host} stays until the {kind} is deleted", self.now
+                    effect = f"{claimed.host} stays until the {kind} is deleted"
+                    now = self.now
                 notice = deletions.source_notice(ingress, deletion, claimed.host, effect, now)
                 self.notices.put(notice)
                 if _must_wait(claim, claimed.live):
@@ -628,7 +636,8 @@ class Merger:
 
     def _previous_access(self, claimed: ClaimedHost, asked: Access) -> Access:
         """Return the access settings that pic has written to this host's resource so far."""
-        before, live = self.inventory.remembered_access(claimed.host), claimed.live
+        before = self.inventory.remembered_access(claimed.host)
+        live = claimed.live
         is_private = live.spec.access.private if live else before.private
         if bool(is_private) != bool(asked.private):
             # A change of visibility replaces the resource, so no earlier setting has to be undone.

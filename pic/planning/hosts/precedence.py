@@ -81,9 +81,12 @@ def _offer(
     usable = [it for it in claims if not it.error and it.ingress.going is None]
     if not usable or (entry.closed and live):
         return None
-    settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
+    settings = memory.limits.settings
+    ownership = memory.ownership
+    home = usable[0].ingress.home
     before = effective_access.approved(entry, [live] if live else [])
-    access, options = access_merge.merged(usable), [it.options for it in usable]
+    access = access_merge.merged(usable)
+    options = [it.options for it in usable]
     by_default = settings.default_login and not entry.port and not any(it.no_sso for it in options)
     # Which login methods the claims share is decided later, so `sso` stands for any of them.
     has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
@@ -94,11 +97,13 @@ def _offer(
     if live and live.is_observed and before.private == requested.private:
         after = requested.filled_from(unmanaged.of(before, entry.declared))
 
-    old_owners, new_owners = entry.namespace, home
+    old_owners = entry.namespace
+    new_owners = home
     new_namespaces = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
     # If the host would lose all its owners, name them, and not the namespace of its object.
     if entry.passes_to(new_namespaces):
-        old_owners, new_owners = entry.owners_in_words, " and ".join(new_namespaces)
+        old_owners = entry.owners_in_words
+        new_owners = " and ".join(new_namespaces)
     change = _MOVE_IN_WORDS.format(
         old_owners, protections.shown(before), new_owners, protections.shown(after)
     )
@@ -175,10 +180,12 @@ class _Settler:
 
         The other claims are listed as refused. No claim is left if another stack has the host.
         """
-        inventory, memory = self.inventory, self.memory
+        inventory = self.inventory
+        memory = self.memory
         if has_several := len(claims) > 1:
             claims.sort(key=lambda claim: claim.ingress.age)
-        claimed, entry = ClaimedHost(host, tuple(claims)), memory.entry(host)
+        claimed = ClaimedHost(host, tuple(claims))
+        entry = memory.entry(host)
         claimed = _without_heirs(claimed, entry, inventory)
         if has_several:
             claimed = _without_foreign_routes(
@@ -263,7 +270,8 @@ def _with_one_namespace(
             # No owner needs the object in its present namespace any more, as after a change of the
             # Gateway. So an owner's claim wins, and the live object gives no precedence.
             return _by_precedence(claimed, (), homes_of_owners[0] if homes_of_owners else "", {})
-    by_home, live = _by_home(claims), live_by_namespace.get(entry.namespace)
+    by_home = _by_home(claims)
+    live = live_by_namespace.get(entry.namespace)
     offers = []
     # Offer moves only while the owner still claims the host. Otherwise the guard holds the move.
     if by_home.pop(entry.namespace, None):
@@ -295,7 +303,9 @@ def _without_gateway_namespace(
     namespaces of its routes, the *tenants*. So an Ingress in the Gateway's namespace is refused
     while a tenant claims the host. If the move is approved, that Ingress wins instead.
     """
-    host, claims, entry = claimed.host, claimed.claims, memory.entry(claimed.host)
+    host = claimed.host
+    claims = claimed.claims
+    entry = memory.entry(claimed.host)
     if entry is None or not entry.tenants or entry.namespace in entry.tenants:
         return claimed
     owner = next((it.ingress for it in claims if it.is_of(entry.tenants)), None)

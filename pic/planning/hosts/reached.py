@@ -153,10 +153,12 @@ def of_targets(
     routers: dict[object, list[Backend]] = {}
     for it in filter(is_served, targets):
         routers.setdefault((it.path, it.match, it.rewrite, it.rewrite_type), []).append(it)
-    routes, published = [], snapshot.published or Published()
+    routes = []
+    published = snapshot.published or Published()
     site_names = {it.id: it.nice_id for it in published.sites}
     for same in routers.values():
-        match, priority = match_of(same[0]), max(map(_priority, same))
+        match = match_of(same[0])
+        priority = max(map(_priority, same))
         for target in same:
             service = cluster_addresses.named_service(target.ip)
             if not service and target.site in cluster_sites:

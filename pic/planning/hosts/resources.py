@@ -31,7 +31,8 @@ def desired(
     It also says why the other hosts have none, and why live hosts are removed or lose a protection.
     Notices about live objects, such as those left behind, go to the log.
     """
-    snapshot, settings = request.snapshot, request.settings
+    snapshot = request.snapshot
+    settings = request.settings
     merger = Merger(
         rules,
         Resolver(_services(request), settings, rules.absences, h2c=snapshot.schema.h2c),

@@ -43,7 +43,8 @@ Services = Mapping[tuple[str, str], Service]
 
 _HIGHEST_PORT = 65535
 _TCP = "TCP"
-_HTTPS_PORT, _HTTPS_NAME = 443, "https"
+_HTTPS_PORT = 443
+_HTTPS_NAME = "https"
 
 # The words of `appProtocol` that say which scheme a port speaks, in lower case. The words below
 # kubernetes.io are those of Kubernetes, and the others those that people write. WebSockets begin as
@@ -137,7 +138,9 @@ class Resolver:
         `BackendError`, except in a review that compares two sets of files, where it gets a
         placeholder.
         """
-        name, wanted, remark = backend.service, backend.port, None
+        name = backend.service
+        wanted = backend.port
+        remark = None
         if isinstance(wanted, int):
             port = ServicePort("", _checked_port(wanted, name))
         elif wanted and self.absences.compared:
@@ -256,7 +259,8 @@ class Resolver:
             )
         if scheme:
             return Resolved(Backend(address, port_number, scheme), None, BY_PORT)
-        scheme, remark = self.settings.backend_scheme, None
+        scheme = self.settings.backend_scheme
+        remark = None
         if word:
             # Kubernetes allows any other name here, and it does not say whether TLS is used.
             message = (
@@ -497,7 +501,8 @@ class Routes:
         # A route claims its host once for each of its Gateways, and one of them is enough.
         if self._first_claims.get(claim.ingress.key, claim) is not claim:
             return
-        written, reason = paths.shown(path), Reason.DUPLICATE_PATH
+        written = paths.shown(path)
+        reason = Reason.DUPLICATE_PATH
         message = (
             f"{written}, {path.kind}, appears more than once for this host. The first occurrence"
             f" in the oldest {first.kind} wins"
@@ -527,7 +532,8 @@ class Routes:
 
         `where` names the path in messages. Only a rule of an HTTPRoute has several backends.
         """
-        options, namespace = claim.options, claim.ingress.namespace
+        options = claim.options
+        namespace = claim.ingress.namespace
         backends = (path.backend, *path.others)
         try:
             resolved = [self.resolver.resolve(it, namespace, options.scheme) for it in backends]

@@ -29,8 +29,10 @@ def remaining(
     the host, the one that was first keeps it. If only another stack has the host, the claims are
     refused, except those of a namespace that owns the host already.
     """
-    host, claims = claimed.host, claimed.claims
-    other_entries, own_entry = memory.other_entries(host), memory.stored.hosts.get(host)
+    host = claimed.host
+    claims = claimed.claims
+    other_entries = memory.other_entries(host)
+    own_entry = memory.stored.hosts.get(host)
     if not other_entries:
         return claimed
     if is_live:
@@ -64,7 +66,8 @@ def conflict_over(
     host: str, inventory: Inventory, memory: Memory
 ) -> conflicts.Conflict[HostEntry] | None:
     """Return which stack keeps a host that this stack and another both expose; else None."""
-    other_stacks, own_entry = memory.other_stacks, memory.stored.hosts.get(host)
+    other_stacks = memory.other_stacks
+    own_entry = memory.stored.hosts.get(host)
     if other_stacks is None or own_entry is None or not inventory.ours_for(host):
         return None
     their_resources = inventory.of_other_stacks(host)
@@ -111,7 +114,8 @@ def _after_double_creation(
 
 def _created_twice(conflict: conflicts.Conflict[HostEntry]) -> str:
     """Return the message that two stacks have created one host, and which of them keeps it."""
-    own, theirs = conflict.own, conflict.other.entry
+    own = conflict.own
+    theirs = conflict.other.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (
         f"this stack created {own.host} for {own.namespace} ({shown(own.policy)}), and stack"

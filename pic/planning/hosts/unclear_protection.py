@@ -46,7 +46,8 @@ def checked(
 
 def _why_waiting(claim: Claim, settings: Settings) -> str:
     """Return which annotation may ask for protection, and what to do; "" if none does."""
-    written, source = claim.ingress.annotations, claim.ingress.about.title
+    written = claim.ingress.annotations
+    source = claim.ingress.about.title
     if claim.ingress.route:
         source += " or its Gateway"
     for key, value in sorted(written.items()):

@@ -22,7 +22,8 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 
 # The annotations that protect a host.
-SSO, BLOCK = "sso", "block-access"
+SSO = "sso"
+BLOCK = "block-access"
 # Why sources do not get a host, by the key of the source and then by host.
 Refusals = Mapping[Key, Mapping[str, Stop]]
 
@@ -42,7 +43,8 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
     lost: dict[str, set[str]] = defaultdict(set)
     # An object that is `going`, which means being deleted, still shows what the host had.
     for live in (*inventory.ours, *inventory.going):
-        http, entry = live.spec.http, request.memory.entry(live.host)
+        http = live.spec.http
+        entry = request.memory.entry(live.host)
         if not (resource := hosts.get(live.host)):
             continue
         if http.sso and not resource.spec.http.sso:
@@ -102,9 +104,11 @@ class _RemovalReasons:
     def __init__(
         self, request: PlanRequest, ignored: Mapping[Key, Stop], refusals: Refusals
     ) -> None:
-        self._snapshot, self._settings = request.snapshot, request.settings
+        self._snapshot = request.snapshot
+        self._settings = request.settings
         # By source: why pic ignores all of it, and why pic refuses single hosts of it.
-        self._ignored, self._refusals = ignored, refusals
+        self._ignored = ignored
+        self._refusals = refusals
         self._ingresses = request.snapshot.sources_by_key()
 
     def reason(self, live: LiveResource) -> Cause:
@@ -141,7 +145,8 @@ class _RemovalReasons:
         If the source still exists, `change` is the rest of the sentence, such as "no longer has a
         rule for the host".
         """
-        name, source = about.title, self._ingresses.get(about.key)
+        name = about.title
+        source = self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Cause(f"no route asks for the host through {name} any more")
         if not self._settings.reads(about.kind):
@@ -235,7 +240,8 @@ def dropped(
         # An old release wrote this entry. It left Pangolin's default login on at new hosts, so the
         # login may never have had an annotation.
         return ""
-    ingress, access = ingresses.get(owner.about.key), entry.access
+    ingress = ingresses.get(owner.about.key)
+    access = entry.access
     if ingress is None or ingress.route or BLOCK in lost_names:
         return ""
     is_implied = entry.login_by_default or access.pass_through.provider or not entry.sso

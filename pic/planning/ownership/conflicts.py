@@ -93,7 +93,8 @@ def _overlapped(removed: Entry, own: Entry) -> bool:
     It was if both entries existed at the same time, and either the other stack noted that it lost,
     or it had the name first for another namespace. `since` and `gone` are an entry's start and end.
     """
-    own_start, other_end = moment(own.since), moment(removed.gone)
+    own_start = moment(own.since)
+    other_end = moment(removed.gone)
     if own_start > other_end:
         return False
     if lost_conflict(removed):

@@ -65,7 +65,8 @@ def without_added_members(access: Access, deployed: Access) -> Access:
     """Return a live host's access without the roles, users and emails that pic did not deploy."""
     lists: dict[str, Any] = {}
     for part in (*MEMBERS, Part.EMAILS):
-        live_members, deployed_members = getattr(access, part), getattr(deployed, part)
+        live_members = getattr(access, part)
+        deployed_members = getattr(deployed, part)
         if live_members and deployed_members:
             # If no deployed member is live any more, keep the deployed list. In the register, an
             # empty list would mean that pic does not manage the list.

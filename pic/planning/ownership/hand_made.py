@@ -35,7 +35,8 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     For example, pic has set the role Devs, and the resource has Devs, Ops and a password. The
     result then has the role Ops and the password. What the key may not list is left out.
     """
-    entry, found = _entry(live, memory), live.policy
+    entry = _entry(live, memory)
+    found = live.policy
     # A hold may have copied a login or rules from the dashboard into the entry.
     copied = entry.unmanaged
     has_own_login = entry.sso and not copied.sso

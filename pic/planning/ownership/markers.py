@@ -20,7 +20,9 @@ from pic.settings.stack_file import PROJECT
 # pic writes the register before the records. So a record without an entry has outlived register and
 # state, or belongs to a stack with the same id and a register elsewhere. Its removal is held.
 UNPROVEN = "the register of this stack does not have"
-_ID_LENGTH, _NAME_LENGTH = 8, 60  # of a stack's id and name in a marker
+# How many characters of a stack's id and of its name a marker holds.
+_ID_LENGTH = 8
+_NAME_LENGTH = 60
 _MOST_NAMED = 3
 
 
@@ -36,7 +38,9 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
     has_register = memory.stored.status in (RegisterStatus.READ, RegisterStatus.ABSENT)
     if not has_register or not memory.ownership.stack:
         return tuple(records)
-    registers, entries, state = snapshot.registers or {}, memory.register.records, snapshot.state
+    registers = snapshot.registers or {}
+    entries = memory.register.records
+    state = snapshot.state
     stacks_with_same_id = records_of_same_id(registers, memory.ownership, settings)
     adopted = registers.get(memory.ownership.earlier, Register()).records
     own_record_ids = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
@@ -96,7 +100,8 @@ def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> 
     The `doubt` of such a record is the end of the message, and names the other stack. Records whose
     doubt is `UNPROVEN` are skipped, since no other stack has them. `url` is the Pi-hole's.
     """
-    wanted, by_doubt = set(map(record_id, planned)), dict[str, set[str]]()
+    wanted = set(map(record_id, planned))
+    by_doubt = dict[str, set[str]]()
     for record in live:
         if record.ours and record.doubt not in ("", UNPROVEN) and record_id(record) not in wanted:
             by_doubt.setdefault(record.doubt, set()).add(record_id(record))

@@ -255,10 +255,8 @@ class Memory:
         Each such part has an empty value, and all other parts are None. The record of writes names
         them, or the host's entry if pic could not store that record.
         """
-        by_writes, by_entry = (
-            self.writes.unconfirmed.get(host, NO_ACCESS),
-            self._access_to_clear_in_entry(host),
-        )
+        by_writes = self.writes.unconfirmed.get(host, NO_ACCESS)
+        by_entry = self._access_to_clear_in_entry(host)
         return by_writes.filled_from(by_entry) if by_entry else by_writes
 
     def _access_to_clear_in_entry(self, host: str) -> Access | None:
@@ -362,7 +360,8 @@ class Memory:
             for it in self.other_stacks.hosts(host)
             if self.is_unexpired(it.entry) or lost_conflict(it.entry)
         ]
-        own, would_see = self.register.hosts.get(host), self.other_stacks.lists
+        own = self.register.hosts.get(host)
+        would_see = self.other_stacks.lists
         # After `pic:adoptFrom`, the old stack still has copies of the entries. A copy is dropped
         # only if this stack would see the old stack's resource, in case that exists.
         if own and self.is_unexpired(own):
@@ -661,7 +660,8 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
     hosts = dict(register.hosts)
     for live in lives:
         if live.host in to_correct and live.is_observed and ownership.of(live) is OwnerKind.OURS:
-            sso, access = bool(live.spec.http.sso), live.spec.access.in_force
+            sso = bool(live.spec.http.sso)
+            access = live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)
 
@@ -671,7 +671,8 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
     members = snapshot.published.members if snapshot.published else None
     if members is None:
         return register
-    current, hosts = {role.id: role.name for role in members.roles}, dict(register.hosts)
+    current = {role.id: role.name for role in members.roles}
+    hosts = dict(register.hosts)
     for host, entry in register.hosts.items():
         names_and_ids = zip(entry.access.roles or (), entry.role_ids, strict=False)
         roles = sorted((current.get(number, name), number) for name, number in names_and_ids)

@@ -47,7 +47,8 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     """
     if not lives or not lives[0].kind.moves_in_place:
         return None
-    live, entry = lives[0], memory.register.hosts.get(resource.host)
+    live = lives[0]
+    entry = memory.register.hosts.get(resource.host)
     # pic knows this host only by its marker, so the owner in its entry is a guess.
     if memory.is_inferred(resource.host):
         entry = None

@@ -151,7 +151,8 @@ class RegisterBuilder:
         record_entries = {name: self._with_hold_marks(name, entry) for name, entry in next_records}
         # A target that did not answer keeps its entries: the stored ones, or the newer copies that
         # are `carried` in Pulumi's state.
-        stored, carried = self.memory.stored, self.memory.carried
+        stored = self.memory.stored
+        carried = self.memory.carried
         if self.keeps_hosts:
             hosts = {**stored.hosts, **carried.hosts}
         if self.keeps_records:
@@ -168,7 +169,8 @@ class RegisterBuilder:
 
     def _missing_entries(self, resources: Mapping[str, Resource]) -> dict[str, HostEntry]:
         """Return an entry for each host that this run removes, and that has none."""
-        registered, entries = self.memory.register.hosts, {}
+        registered = self.memory.register.hosts
+        entries = {}
         # The register was lost.
         for host in self.removed_access.keys() - registered:
             if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
@@ -183,13 +185,16 @@ class RegisterBuilder:
 
     def _host_entry(self, resource: Resource) -> HostEntry:
         """Return the entry for a planned host, still without its time and its serial."""
-        host, spec = resource.host, resource.spec
-        registered, lives = self.memory.register.hosts.get(host), self.inventory.ours_for(host)
+        host = resource.host
+        spec = resource.spec
+        registered = self.memory.register.hosts.get(host)
+        lives = self.inventory.ours_for(host)
         # A held host is declared as it is live, so its old entry has to complete the new one.
         old = registered if resource.held else None
         sso, block = self._login_and_block(resource, old, lives)
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
-        set_by_others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
+        set_by_others = resource.unmanaged
+        moved_from = self.moved_from.get(host, "")
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
         # among the protection that others have set.
         is_disabled = spec.enabled is False and self.memory.keeps_hashes
@@ -234,7 +239,8 @@ class RegisterBuilder:
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
     ) -> tuple[bool, bool]:
         """Return whether the entry of a planned host has a login, and whether it has a block."""
-        sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
+        sso = bool(resource.spec.http.sso)
+        block = bool(resource.spec.http.block_access)
         # A held object of an operator keeps its live login and block. With the Integration API
         # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. The plan
         # also decides for a withheld host, since pic has set its live block only for the hold.
@@ -299,7 +305,8 @@ class RegisterBuilder:
         An unpublished host has no resource, so only the entry's `unmanaged` remembers the
         protection that others had set.
         """
-        entry, approved = self._host_entry(withheld.resource), withheld.approved
+        entry = self._host_entry(withheld.resource)
+        approved = withheld.approved
         access = replace(approved.into(entry.access), private=approved.private or None).in_force
         # A login or a block that others had set must still count as theirs, and not as pic's.
         last = None if is_live else self.memory.last_entry(entry.host)
@@ -354,7 +361,8 @@ class RegisterBuilder:
             old = self.memory.register.records.get(name)
             namespace, source = (old.namespace, old.source) if old else ("", "")
             if record.owners:
-                namespace, source = record.owners[0].namespace, record.owners[0].entry
+                namespace = record.owners[0].namespace
+                source = record.owners[0].entry
             # This is the ingress class or the Gateway that the record has its address from.
             proxy = record.proxy
             # After an Ingress changes its class, its status has the old controller's address for a
@@ -412,7 +420,8 @@ class RegisterBuilder:
             serial = old.serial + 1 if old else 1
             return replace(new, since=self.memory.now, serial=serial)
         # An entry that was made from the state has no time and no serial yet.
-        since, serial = old.since or self.memory.now, old.serial or 1
+        since = old.since or self.memory.now
+        serial = old.serial or 1
         # Content is every field but the time, the serial and the unversioned ones, such as role
         # ids.
         content_of = _CONTENT_GETTERS[type(new)]
@@ -431,14 +440,17 @@ class RegisterBuilder:
         out.
         """
         stored = self.memory.stored
-        old_hosts, old_records = _by_bucket(stored.hosts), _by_bucket(stored.records)
-        new_hosts, new_records = _by_bucket(hosts), _by_bucket(records)
+        old_hosts = _by_bucket(stored.hosts)
+        old_records = _by_bucket(stored.records)
+        new_hosts = _by_bucket(hosts)
+        new_records = _by_bucket(records)
         kept_hosts: dict[str, HostEntry] = {}
         kept_records: dict[str, RecordEntry] = {}
         buckets: dict[str, Bucket] = {}
         for digit in BUCKETS:
             bucket = stored.buckets.get(digit, Bucket())
-            bucket_hosts, bucket_records = new_hosts[digit], new_records[digit]
+            bucket_hosts = new_hosts[digit]
+            bucket_records = new_records[digit]
             # This is the bucket with this stack's ids, as new as the state's copy. It also notes
             # the URL of the Pi-hole that has its records.
             current = Bucket(
@@ -509,7 +521,8 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
     guard can hold the host if it comes back without it.
     """
-    set_by_others, access = _set_by_others(policy, entry.declared), entry.access
+    set_by_others = _set_by_others(policy, entry.declared)
+    access = entry.access
     # A hold may have copied a login or rules of others into the entry. They remain theirs.
     copied = entry.unmanaged
     if policy.sso and copied.sso:

@@ -65,10 +65,12 @@ class OtherStacks:
         Stacks that deploy to another Pangolin or organisation are left out, and so are entries that
         were restored from another cluster.
         """
-        found, uses_api = [], self.settings.capabilities.direct
+        found = []
+        uses_api = self.settings.capabilities.direct
         own_organisation = self.settings.pangolin_url, self.settings.pangolin_org
         for stack, register in self.registers:
-            entry, organisation = register.hosts.get(host), register.known
+            entry = register.hosts.get(host)
+            organisation = register.known
             # `_bucket` is None for an entry that was restored from another cluster.
             if not entry or not self._bucket(register, host):
                 continue

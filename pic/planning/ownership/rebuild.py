@@ -38,7 +38,8 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     That may be this stack's former id. The other sign is a DNS record that this stack made from
     another cluster.
     """
-    snapshot, settings = request.snapshot, request.settings
+    snapshot = request.snapshot
+    settings = request.settings
     # Sources ask for these hosts, but someone else has the host or its DNS record.
     taken_hosts = desired.conflicts | desired.foreign_records
     foreign_records = [it for it in snapshot.records or () if it.stack_id and not it.ours]

@@ -20,7 +20,8 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
     if not request.snapshot.now:
         return
     notices.put(*_missing_notices(request))
-    stored, state = request.memory.stored, request.snapshot.state
+    stored = request.memory.stored
+    state = request.snapshot.state
     serials = state.serials if state else {}
     stale = {
         digit
@@ -43,7 +44,8 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
 
 def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
     """Yield a notice if the register is not configured, not readable, missing or new."""
-    memory, namespace = request.memory, register_namespace(request.settings)
+    memory = request.memory
+    namespace = register_namespace(request.settings)
     match memory.stored.status:
         case RegisterStatus.UNSET:
             advice = f"set {wording.setting('registerNamespace')}"

@@ -14,7 +14,8 @@ from pic.model.backends import CHECK_OFF
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.ownership.memory import Memory
 
-BY_OTHERS, UNCONFIRMED = "set by others", "unconfirmed"
+BY_OTHERS = "set by others"
+UNCONFIRMED = "unconfirmed"
 
 
 def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> Access:

@@ -561,7 +561,8 @@ def _look_alike_message(alike: LookAlike) -> str:
     `block-access` (`PROTECTING`) even if they are misspelt. If a key that restricts access only
     lacks the prefix, new hosts wait.
     """
-    key, right_key = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
+    key = alike.key[:MOST_SHOWN]
+    right_key = f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right_key}?"
     lacks_prefix = key == alike.name
     if lacks_prefix:

@@ -30,7 +30,8 @@ def is_one_edit(text: str, other: str) -> bool:
     if at is None:
         return True
     swapped = text[:at] + text[at : at + 2][::-1] + text[at + 2 :] == other
-    rest, other_rest = text[at:], other[at:]
+    rest = text[at:]
+    other_rest = other[at:]
     # From there, `other` may have one character more, a different one, or one less.
     return swapped or other_rest[1:] in (rest, rest[1:]) or rest[1:] == other_rest
 
@@ -78,7 +79,8 @@ class LookAlikes:
         }
         self._neighbours = (self._prefix, *neighbours)
         self._first_word = prefix.partition(".")[0]
-        self._typo_for, self._foreign = mistakes, foreign
+        self._typo_for = mistakes
+        self._foreign = foreign
         self.meant = lru_cache(maxsize=4096)(self._meant)
 
     def of(

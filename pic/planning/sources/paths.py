@@ -48,8 +48,11 @@ _SLASH_STAR = "/*"
 # alternative, which matches nothing: `/^|\.php$` stands for `\.php$`.
 FREE_EXPRESSION = "/^|"
 
-_EXACT, _PREFIX, _REGEX = "exact", "prefix", "regex"
-_SLASH_OR_END, _REST_OF_PATH = "(/|$)", "(/.*)?$"
+_EXACT = "exact"
+_PREFIX = "prefix"
+_REGEX = "regex"
+_SLASH_OR_END = "(/|$)"
+_REST_OF_PATH = "(/.*)?$"
 # The expressions into which a Prefix is translated.
 _OF_PREFIX = re.compile(r"\^((?:\\\W|[^\\.+*?()|\[\]{}^$])+)(?:\(/\|\$\)|\(/\.\*\)\?\$)")
 
@@ -283,13 +286,16 @@ def rewritten(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -
     """
     if rewrite is None:
         return backend
-    replacement, kind = rewrite.path, _REGEX
-    stem, keeps_rest = replacement.rstrip("/"), rewrite.kind not in (_EXACT, _REGEX)
+    replacement = rewrite.path
+    kind = _REGEX
+    stem = replacement.rstrip("/")
+    keeps_rest = rewrite.kind not in (_EXACT, _REGEX)
     if match.is_root:
         # The proxy rewrites only for a backend with a path, so the backend gets the prefix `/`.
         backend = replace(backend, path="/", match=_PREFIX)
         if keeps_rest:
-            replacement, kind = f"{stem}/", _PREFIX
+            replacement = f"{stem}/"
+            kind = _PREFIX
     elif not match.below:
         # An Exact path or a user's expression has no remainder to keep, so the match is replaced.
         kind = _EXACT if backend.match == _EXACT and rewrite.kind != _REGEX else _REGEX
@@ -393,7 +399,8 @@ def _decoded(escapes: re.Match[str]) -> str:
 
 def _character_expression(character: str) -> str:
     """Return a regular expression that matches a character, percent-encoded or not."""
-    code, encoded = ord(character), "".join(f"%{byte:02X}" for byte in character.encode())
+    code = ord(character)
+    encoded = "".join(f"%{byte:02X}" for byte in character.encode())
     # The proxy never decodes the reserved characters of a URL, such as `/` and `?`.
     if character in _RESERVED:
         return encoded

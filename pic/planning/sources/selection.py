@@ -105,7 +105,8 @@ def _corrected(name: str, pattern: str) -> str:
     text = name.strip().lower()
     if not star:
         return pattern if is_one_edit(text.rstrip("-"), pattern.lower()) else ""
-    head, rest = text[: len(stem)], text[len(stem) :]
+    head = text[: len(stem)]
+    rest = text[len(stem) :]
     return f"{stem}{rest}" if rest and is_one_edit(head, stem.lower()) else ""
 
 
@@ -183,7 +184,8 @@ def select(
     # Looking up a missing default class gives a notice, so wait until an Ingress needs it.
     our_class = cache(partial(_our_class, classes, settings, absences or Absences()))
     why_ignored = cache(partial(why_other_class, classes=classes, settings=settings))
-    exposed, left_out = [], {}
+    exposed = []
+    left_out = {}
     options_cache: dict[object, IngressOptions] = {}
     for ingress in (it for it in ingresses if not it.route):
         class_name = our_class(class_of(ingress))

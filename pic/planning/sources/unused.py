@@ -158,7 +158,8 @@ def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> I
         is_unknown = snapshot.classes is None or is_denied
         remedy = "let pic list ingressclasses"
     else:
-        is_unknown, remedy = files.partial, "add the default IngressClass to the files"
+        is_unknown = files.partial
+        remedy = "add the default IngressClass to the files"
     if not is_unknown:
         return
     for source in snapshot.ingresses:

@@ -47,7 +47,9 @@ class AccessMethods:
     @classmethod
     def of(cls, explained: "Explanation") -> "AccessMethods | None":
         """Return the summary of a host; None unless pic has read the host from Pangolin."""
-        live, entry, resource = explained.live, explained.entry, explained.resource
+        live = explained.live
+        entry = explained.entry
+        resource = explained.resource
         if live is None or not live.is_observed:
             return None
         if live.offered:
@@ -108,7 +110,8 @@ class AccessMethods:
         ]
         named = {name for _, names in virtual_host.logins for name in names}
         for check in virtual_host.filters:
-            name, kind = check.filter.name, check.filter.kind
+            name = check.filter.name
+            kind = check.filter.kind
             if kind is FilterKind.LOGIN and name not in named:
                 found.append(f"may ask for its own login ({name})")
             elif kind is FilterKind.EXTERNAL_CHECK:

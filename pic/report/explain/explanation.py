@@ -131,7 +131,9 @@ def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Ent
 
 def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
-    host, ending, resource = explained.host, explained.ending, explained.resource
+    host = explained.host
+    ending = explained.ending
+    resource = explained.resource
     if explained.is_pangolin_unread:
         return f"{host} may or may not be exposed"
     if not explained.observed and ending is Ending.EXPOSED:
@@ -224,7 +226,8 @@ def _plan(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry
 
 
 def _next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str:
-    now, resource = _live_access(explained), explained.resource
+    now = _live_access(explained)
+    resource = explained.resource
     if resource is None:
         return explained.change.text or ("pic does not expose this host" if now else "")
     if not (explained.observed and explained.change.action):
@@ -249,7 +252,8 @@ def _stop(explained: Explanation | SourceAccount) -> Iterator[Entry]:
 
 
 def _source(claimant: Claimant, explained: Explanation) -> str:
-    source, fate = claimant.source, claimant.fate
+    source = claimant.source
+    fate = claimant.fate
     origin = f" ({source.origin})" if source.origin else ""
     word = accounts.state(fate, accounts.ALL_LIVE)
     outcome = "" if fate.ending is explained.ending else f": {word}, {fate.stop.message}"
@@ -324,7 +328,9 @@ def as_json(
     steps: Sequence[LinkResult] = (),
 ) -> Json:
     """Return the explanation of a host as JSON."""
-    live, resource, entry = explained.live, explained.resource, explained.entry
+    live = explained.live
+    resource = explained.resource
+    entry = explained.entry
     planned = resource.policy.label if resource else None
     summary = AccessMethods.of(explained)
     return {

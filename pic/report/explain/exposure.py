@@ -29,7 +29,9 @@ from pic.report.layout import blocks, groups
 from pic.report.plans import ingress_words, notice_blocks, summary, tables
 
 # A host name has at most 253 characters; what is refused may be longer.
-LONGEST_CELL, LONGEST_ENTRY, LONGEST_SENTENCE = 253, 1000, 4000
+LONGEST_CELL = 253
+LONGEST_ENTRY = 1000
+LONGEST_SENTENCE = 4000
 MOST_IN_CELL = 3
 LATELY = timedelta(days=7)
 DNS_ONLY = "dns"
@@ -323,7 +325,8 @@ def _access(explained: Explanation, shown: Resource | LiveResource | None) -> st
 
 def _before(explained: Explanation) -> str:
     """Return who could open a host, where a deployment changes that."""
-    live, resource = explained.live, explained.resource
+    live = explained.live
+    resource = explained.resource
     if not (live and resource and explained.change.action):
         return ""
     before = live.policy.label
@@ -419,7 +422,8 @@ def _sizes(shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]) -> It
 
 def _lately(exposure: ExposureReport, hosts: set[str]) -> Iterator[str]:
     """Yield how many of the hosts changed within a week, and how many others were removed."""
-    past, now = exposure.past, exposure.now
+    past = exposure.past
+    now = exposure.now
     if past is None or not now or not (past.deployments or past.happenings):
         return
     first = moment(now) - LATELY

@@ -98,7 +98,8 @@ def _bullets(move: Migration) -> Iterator[str]:
 
 
 def _summary(moves: Moves) -> Iterator[str]:
-    controller, kinds = moves.controller, {move.kind for move in moves.moves}
+    controller = moves.controller
+    kinds = {move.kind for move in moves.moves}
     exposed = [move for move in moves.moves if move.exposes]
     losing = [
         move for move in moves.moves if any(it.effect is AnnotationEffect.LOST for it in move.found)

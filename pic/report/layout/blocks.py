@@ -10,7 +10,8 @@ from pic.core.text import visible
 MANY = 20
 # One long name must not push the other columns of every block off the screen.
 _WIDEST_NAME = 34
-_GAP, _DETAIL = "   ", "      "
+_GAP = "   "
+_DETAIL = "      "
 
 
 @frozen

@@ -35,7 +35,8 @@ def listed(names: Sequence[str]) -> str:
 
 def besides(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]:
     """Yield the notices without those about held changes, for a report that lists these itself."""
-    hosts, reasons = {it.host for it in held}, (Reason.HELD, Reason.LEFT_OUTSIDE)
+    hosts = {it.host for it in held}
+    reasons = (Reason.HELD, Reason.LEFT_OUTSIDE)
     return (it for it in notices if it.reason not in reasons or it.host not in hosts)
 
 

@@ -24,7 +24,8 @@ def in_turns(items: Iterable[T], namespace: Callable[[T], str]) -> Iterator[T]:
     # A namespace without items any more leaves the round.
     queues = [iter(groups[name]) for name in sorted(groups)]
     while queues:
-        round_, queues = queues, []
+        round_ = queues
+        queues = []
         for queue in round_:
             for item in islice(queue, 1):
                 yield item

@@ -18,7 +18,9 @@ from pic.report.layout.sections import Column, Section
 
 ABSENT = "-"
 # What a host is called that the plan exposes, but that pic has not seen live.
-FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
+FAILED = "failed"
+PLANNED = "planned"
+UNKNOWN = "unknown"
 ALL_LIVE: Mapping[str, str] = MappingProxyType({})
 # For a reader, "held" only means that something waits for an acknowledgement. JSON has one word.
 KEPT = "kept"

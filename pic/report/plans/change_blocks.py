@@ -35,7 +35,10 @@ class ChangeBlocks:
 
     def blocks(self) -> list[Block]:
         """Return the blocks: first the risks, then removals and moves, then the other changes."""
-        risks, removals, moves, others = [], [], [], []
+        risks = []
+        removals = []
+        moves = []
+        others = []
         for change in sorted(classify(self.changes), key=_openings_first):
             block = self._block(change)
             if change.opens or change.lost:
@@ -58,8 +61,10 @@ class ChangeBlocks:
         ]
 
     def _block(self, change: HostChange) -> Block:
-        host, live = change.subject, change.live
-        label, source = host.policy.label, ingress_words.source(host)
+        host = change.subject
+        live = change.live
+        label = host.policy.label
+        source = ingress_words.source(host)
         if isinstance(host, LiveResource):
             why = "removed while its move is held" if change.awaits_move else change.why or source
             return Block("-", host.host or tables.place(host), label, why, self._object(host))
@@ -67,14 +72,17 @@ class ChangeBlocks:
             return Block("!", host.host, details=tuple(_losses(change)))
 
         is_risk = change.opens or bool(change.lost)
-        sign, is_routine = "!" if is_risk else "~", not is_risk
+        sign = "!" if is_risk else "~"
+        is_routine = not is_risk
         if live is None:
-            sign, details = "+", self._created(host)
+            sign = "+"
+            details = self._created(host)
         elif change.update:
             details = self._updated(change.update)
             is_routine = is_routine and not live.offered
         else:
-            details, is_routine = self._moved(host, live), False
+            details = self._moved(host, live)
+            is_routine = False
         if change.opens:
             label = host.policy.level.upper()
         lines = (*self._access(change), *details, *self._object(host))
@@ -158,7 +166,8 @@ def _losses(change: HostChange) -> Iterator[str]:
 
 def _outside(exposure: OutsideExposure) -> Block:
     """Return the block of a PangolinResource that the branch itself writes."""
-    label, before = tables.level_of(exposure.resource), tables.level_of(exposure.before)
+    label = tables.level_of(exposure.resource)
+    before = tables.level_of(exposure.before)
     opens = opens_outside(exposure)
     stays_public = label == AccessLevel.PUBLIC and not opens
     details = [f"This PangolinResource is {exposure.change} outside pic."]

@@ -14,7 +14,9 @@ from pic.report.layout.blocks import counted, sentence
 from pic.report.plans import ingress_words, notice_blocks, summary, tables
 from pic.report.plans.review import Review
 
-HOST, PORT, RECORD = "host", "port", "DNS record"
+HOST = "host"
+PORT = "port"
+RECORD = "DNS record"
 _MOST_CLAUSES = 2
 _MOST_DIFFERENCES = 2
 
@@ -39,7 +41,8 @@ class Effect(Enum):
     CHANGED = "changed", "would change"
 
     def __init__(self, label: str, would: str) -> None:
-        self.label, self.would = label, would
+        self.label = label
+        self.would = would
 
     @property
     def opens(self) -> bool:
@@ -174,7 +177,8 @@ def _hosts(review: Review) -> Iterator[Row]:
             row = replace(row, effect=_opening(change.after), why=why)
         yield row
     for it in review.lost_logins:
-        after, why = AccessLevel.PUBLIC, (it.message,)
+        after = AccessLevel.PUBLIC
+        why = (it.message,)
         yield Row(
             it.host or "", it.about.namespace, Effect.PUBLIC, "filter at the proxy", after, why
         )
@@ -192,7 +196,8 @@ def _of_action(change: HostChange) -> Row:
     host = change.subject
     if isinstance(host, LiveResource):
         effect = Effect.VACATED if change.awaits_move else Effect.REMOVED
-        name, why = host.host or tables.place(host), change.why or ingress_words.source(host)
+        name = host.host or tables.place(host)
+        why = change.why or ingress_words.source(host)
         return Row(
             name, host.namespace, effect, host.policy.label, "", (why,), noun=_noun(host.host)
         )
@@ -219,13 +224,16 @@ def _created(host: Resource) -> Row:
 
 
 def _updated(update: Update) -> Row:
-    host, live = update.resource, update.live
-    source, differences = ingress_words.source(host), ingress_words.differences(update)
+    host = update.resource
+    live = update.live
+    source = ingress_words.source(host)
+    differences = ingress_words.differences(update)
     why = [source]
     if live.offered:
         why = [f"{source} asks for the host, which has the id {live.pangolin_id} in Pangolin"]
     if len(differences) <= _MOST_DIFFERENCES:
-        why, differences = [", ".join((*why, *differences))], []
+        why = [", ".join((*why, *differences))]
+        differences = []
     else:
         why.append(f"the details list {len(differences):,} differences")
     why += (f"it loses {it}" for it in host.losses)
@@ -249,7 +257,9 @@ def _past_pic(exposure: OutsideExposure) -> Row:
     if exposure.change is OutsideChange.ADDED:
         before = ""
     if exposure.change is OutsideChange.REMOVED:
-        before, after, effect = after, "", Effect.REMOVED
+        before = after
+        after = ""
+        effect = Effect.REMOVED
     if opens_outside(exposure):
         effect = _opening(after)
     place = f"{exposure.namespace}/{exposure.name}"
@@ -266,7 +276,8 @@ def _records(review: Review) -> Iterator[Row]:
     written += [(it.record, it.live.ip) for it in records.updated]
     for record, before in written:
         effect = Effect.CHANGED if before else Effect.ADDED
-        namespace, why = "", ""
+        namespace = ""
+        why = ""
         if record.owners:
             namespace = record.owners[0].namespace
             why = f"requested by {ingress_words.sources(record.owners)}"

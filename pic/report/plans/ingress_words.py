@@ -19,7 +19,8 @@ ABSENT = "(absent)"
 
 _TARGET = re.compile(r"spec\.targets?(?:\[(\d+)\])?(?:\.(.+))?")
 _ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority"})
-_SSO, _BLOCK = "spec.httpConfig.sso", "spec.httpConfig.blockAccess"
+_SSO = "spec.httpConfig.sso"
+_BLOCK = "spec.httpConfig.blockAccess"
 _NAMES = {
     _BLOCK: "block-access",
     "spec.httpConfig.domainName": "domain",
@@ -161,7 +162,9 @@ def named(change: FieldChange) -> str:
 
 
 def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
-    host, old, new = update.resource, update.live.spec.targets, update.resource.spec.targets
+    host = update.resource
+    old = update.live.spec.targets
+    new = update.resource.spec.targets
     parts = [(found, it) for it in fields if (found := _TARGET.fullmatch(it.path))]
     if not parts:
         return

@@ -104,13 +104,17 @@ def _sign(level: Level) -> str:
 
 
 def _notice(notice: Notice, opened: Collection[str]) -> Block:
-    sign, subject, reason = _sign(notice.level), groups.subject(notice), notice.reason.value
+    sign = _sign(notice.level)
+    subject = groups.subject(notice)
+    reason = notice.reason.value
     if not notice.host:
         return Block(sign, subject, reason, details=(_capitalised(notice.text),))
     if notice.reason is Reason.FOREIGN_PROTECTION and notice.host in opened:
-        reason, subject = "will be PUBLIC", f"{subject} ({reason})"
+        subject = f"{subject} ({reason})"
+        reason = "will be PUBLIC"
     if notice.is_still_open:
-        reason, subject = "is still PUBLIC", f"{subject} ({reason})"
+        subject = f"{subject} ({reason})"
+        reason = "is still PUBLIC"
     return Block(
         sign, notice.host, reason, subject, (_capitalised(notice.message),), remedy=notice.remedy
     )

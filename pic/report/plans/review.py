@@ -352,7 +352,8 @@ def as_json(review: Review) -> Json:
 
 def _json_outside(exposure: OutsideExposure) -> Json:
     """Return an object past pic; what cannot be read is null."""
-    resource, before = exposure.resource, exposure.before
+    resource = exposure.resource
+    before = exposure.before
     return {
         "change": exposure.change,
         "host": exposure.host or None,
@@ -392,7 +393,8 @@ def _json_records(review: Review) -> Json:
 
 
 def _json_counts(review: Review) -> Mapping[str, int | None]:
-    changes, levels = review.changes, Counter(notice.level for notice in review.notices)
+    changes = review.changes
+    levels = Counter(notice.level for notice in review.notices)
     counts: dict[str, int | None] = {
         "live": changes.live_count,
         "planned": changes.planned_count,

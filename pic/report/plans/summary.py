@@ -41,7 +41,8 @@ def counts(review: Review) -> list[str]:
 
 def work(review: Review) -> list[str]:
     """Return how many hosts and DNS records would change, for each kind of change."""
-    changes, records = review.changes, review.changes.records
+    changes = review.changes
+    records = review.changes.records
     parts = [
         _many(len(changes.created), "to add"),
         _many(len(changes.updated), "to change"),

@@ -43,7 +43,8 @@ def stays(item: Resource | Record, waits: Collection[str]) -> str:
 
 def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
     """Return who can open a host, and whether the host is held or kept."""
-    level, extra = resource.policy.label, ", ".join(_limits(resource))
+    level = resource.policy.label
+    extra = ", ".join(_limits(resource))
     shown = f"{level} ({extra})" if extra else level
     return f"{shown} ({stays(resource, waits)})" if resource.held else shown
 

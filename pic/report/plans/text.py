@@ -23,9 +23,12 @@ MAX_FIELDS = 6
 # The engine shows each notice as a warning of its own, so its log has so many of them at most.
 SHOWN_NOTICES = 50
 STILL_SERVED = "Pangolin may still serve the removed hosts"
-HELD, REFUSED = "Held: needs your approval", "Refused: this plan cannot be deployed"
+HELD = "Held: needs your approval"
+REFUSED = "Refused: this plan cannot be deployed"
 HELD_LATER = "Held: the deployment will ask for an approval"
-WARNINGS, CHANGES, NOTES = "Warnings", "Changes", "Notes"
+WARNINGS = "Warnings"
+CHANGES = "Changes"
+NOTES = "Notes"
 
 _STILL_SERVED = Block(
     "!",

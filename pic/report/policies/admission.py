@@ -26,7 +26,8 @@ PREFIX = annotations.PREFIX
 VERSION = "admissionregistration.k8s.io/v1"
 Object = dict[str, object]
 
-_TRUE, _FALSE = annotations.TRUE, annotations.FALSE
+_TRUE = annotations.TRUE
+_FALSE = annotations.FALSE
 _LONGEST = 253
 _BELOW = len(".example")  # pic judges a subdomain as part of a host
 
@@ -204,7 +205,8 @@ def _public_hosts() -> str:
 
 
 def _record_variables(settings: Settings) -> dict[str, str]:
-    listed, written = cel.text(dns_requests.HOSTS), cel.whole(rf"{cel.LABELS}\.?")
+    listed = cel.text(dns_requests.HOSTS)
+    written = cel.whole(rf"{cel.LABELS}\.?")
     usable = (
         f"name.matches({cel.whole(cel.LABELS)}) && !name.matches({cel.text(cel.LIKE_ADDRESS)})"
         f" && size(name) <= {_LONGEST} && !name.matches({cel.text(cel.BEYOND_ASCII)})"

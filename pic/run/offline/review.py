@@ -67,7 +67,8 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
 
     `applied` has the objects without the branch (`before`) and with it (`after`).
     """
-    base, branch = _config(settings, settings.base), _config(settings, settings.branch)
+    base = _config(settings, settings.base)
+    branch = _config(settings, settings.branch)
     missing_secrets = dict.fromkeys(
         applied.new_secrets, Secret(problem="only the branch has the Secret")
     )
@@ -108,7 +109,8 @@ def _with_unseen_changes(
     context: RunContext, applied: Applied, settings: SideSettings, base: Plan, before: Snapshot
 ) -> RunContext:
     """Complete the account of the branch with what only the two plans can tell."""
-    files, plan = context.snapshot.files or FilesRead(), context.plan
+    files = context.snapshot.files or FilesRead()
+    plan = context.plan
     found: list[Unrendered] = []
     if not settings.has_file:
         found += unseen.for_lack_of_settings(applied.base_files, files, settings.branch)

@@ -108,7 +108,8 @@ def _of_releases(stack: str, choice: Choice) -> SideSettings:
     Raises:
         SettingsError: The branch changes that release so that its settings are wrong.
     """
-    olds, news = choice.base_releases(), choice.releases()
+    olds = choice.base_releases()
+    news = choice.releases()
     if not (olds or news):
         return _defaults(stack, choice)
     if (count := max(len(olds), len(news))) > 1:
@@ -152,7 +153,8 @@ def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Pat
     base, branch = projects
     with_stacks = branch if stacks(branch) else base
     stack = choice.stack or stack_config.only_stack(with_stacks, choice.environment)
-    base_file, branch_file = StackFile(base, stack), StackFile(branch, stack)
+    base_file = StackFile(base, stack)
+    branch_file = StackFile(branch, stack)
     if not base_file.path.exists() and not branch_file.path.exists():
         names = ", ".join(stacks(with_stacks))
         raise SettingsError([f"neither side has {branch_file.display_path}. Use one of: {names}"])

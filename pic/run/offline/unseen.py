@@ -44,7 +44,8 @@ class Unseen:
     ) -> None:
         """`proxied` has what `open_routes` finds on either side."""
         self._proxied = {about: it for about, it in proxied.items() if it not in changed_hosts}
-        self._files, self._mentioned = files, account.mentioned(files)
+        self._files = files
+        self._mentioned = account.mentioned(files)
         # A host that the base refuses is not live, so the branch's plan cannot keep it.
         self._refused = sorted(_refused(base) & _refused(plan), key=lambda it: it.title)
         self._shown = {
@@ -81,7 +82,8 @@ class Unseen:
         """Any host may depend on a Gateway, a policy or a setting, but only a few on a Service."""
         if about.kind in names.SOURCE_KINDS:
             return ""
-        refused, missing = self._refused, self._missing
+        refused = self._refused
+        missing = self._missing
         if about.kind == names.SERVICE:
             refused = [it for it in refused if it.namespace == about.namespace]
             missing = missing if about.name in self._mentioned else []
@@ -127,7 +129,8 @@ def for_lack_of_settings(
 
 def _missing_setting(body: Raw, settings: Settings) -> str:
     """Return the setting that must be on for an object to count; empty for none."""
-    kind, keys = text(body.get("kind")), unused.our_keys(body)
+    kind = text(body.get("kind"))
+    keys = unused.our_keys(body)
     dns_keys = [it for it in keys if it.startswith(names.DNS_PREFIX)]
     if dns_keys and not settings.capabilities.records:
         return "targets"

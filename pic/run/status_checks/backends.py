@@ -22,7 +22,8 @@ class Backends:
     """Looks up the backends of hosts among the Services of a snapshot."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
-        self._snapshot, self._settings = snapshot, settings
+        self._snapshot = snapshot
+        self._settings = settings
         self._services = snapshot.services_by_key()
         self._unreadable = {
             (it.namespace, it.name) for it in snapshot.all_unreadable if it.kind == names.SERVICE

@@ -68,10 +68,13 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
 
     Without `by_plan`, a host is compared only with what the register says pic has deployed.
     """
-    memory, plan, desired = context.memory, context.plan, context.log.desired
+    memory = context.memory
+    plan = context.plan
+    desired = context.log.desired
     resources = {it.key: it for it in plan.resources}
     changed_fields = {it.live.key: it.fields for it in context.changes.updated}
-    kept_down, notices = context.kept_down, defaultdict(list)
+    kept_down = context.kept_down
+    notices = defaultdict(list)
     for notice in plan.notices:
         for name in set(notice.named_hosts):
             notices[name].append(notice)

@@ -15,7 +15,8 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
 
     These are edited paths or backends, and lost sites, roles or users.
     """
-    live, planned = host.live, host.planned
+    live = host.live
+    planned = host.planned
     # Check only a held host that pic has read from Pangolin itself (`is_observed`), and not from an
     # operator's object. A host without any backend (`is_bare`) is reported by the target.
     if not (planned and planned.held and live.is_observed) or live.is_bare:
@@ -36,7 +37,8 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 def _lost_sites(host: HostUnderCheck) -> list[str]:
     """Return the sites that the register lists for a host and the live host no longer uses."""
-    had, has = TunnelRef.of_entry(host.entry), host.live.spec.tunnel
+    had = TunnelRef.of_entry(host.entry)
+    has = host.live.spec.tunnel
     # A renamed site still serves the host, so only a shorter list counts as a loss.
     if had is None or has is None or len(has.sites) >= len(had.sites):
         return []
@@ -48,7 +50,8 @@ def _lost_members(host: HostUnderCheck) -> list[str]:
     lost = []
     # `MEMBERS` are the fields `roles` and `users`.
     for part in MEMBERS:
-        had, has = getattr(host.entry.access, part) or (), getattr(host.live.spec.access, part)
+        had = getattr(host.entry.access, part) or ()
+        has = getattr(host.live.spec.access, part)
         is_read = has is not None and host.live.knowledge(part).is_read
         # A renamed role still gets in, so only a shorter list counts as a loss.
         if is_read and len(has) < len(had):

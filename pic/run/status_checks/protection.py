@@ -92,8 +92,10 @@ def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
     Whether it is blocked matters only if the sources ask for a block. Unread rules are only a
     remark if the host lets nobody in, or has no protection that a rule could defeat.
     """
-    live, asked = host.live, host.requested.policy
-    rules, block = live.knowledge(Part.RULES), live.knowledge(Part.BLOCKED)
+    live = host.live
+    asked = host.requested.policy
+    rules = live.knowledge(Part.RULES)
+    block = live.knowledge(Part.BLOCKED)
     # Each `why` is the reason that a part is unknown, and is empty if the part is known.
     if why := live.access.why or live.ambiguity:
         yield unverified(f"pic does not know who gets in: {why}")
@@ -125,7 +127,8 @@ def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
     Rules that the next run removes are left out. The rules of a resource that pic has taken over
     are included: pic keeps them, although the sources ask for a login.
     """
-    actual, asked = host.live.policy, host.requested.policy
+    actual = host.live.policy
+    asked = host.requested.policy
     # A held host may keep the login that pic has set, although its sources no longer ask for it.
     keeps_login = host.planned is not None and host.planned.spec.policy.has_login
     needs_login = asked.has_login or (keeps_login and host.entry.declared.has_login)
@@ -225,7 +228,8 @@ def _advice(host: HostUnderCheck) -> str:
 
 def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield remarks on access that the dashboard has added, and on surprising rules."""
-    actual, asked = host.live.policy, host.requested.policy
+    actual = host.live.policy
+    asked = host.requested.policy
     # A lock has the stamp of its Secret as its value, or "" if pic did not set the lock.
     if "" in actual.locks.values():
         yield remark("it has a password, a PIN or basic authentication that pic did not set")
@@ -248,7 +252,8 @@ def _rule_remarks(actual: AccessPolicy, asked: AccessPolicy) -> Iterator[HostPro
     Such rules let everyone skip the login, refuse everyone, or can be evaded.
     """
     # `reached` leaves out the rules that no request gets to.
-    rules, annotation = reached(actual.rules), "the annotation pangolin.ingress.k8s.io/rules"
+    rules = reached(actual.rules)
+    annotation = "the annotation pangolin.ingress.k8s.io/rules"
     for rule in rules:
         admits_everyone = rule.action == ALLOW and rule.concerns_everyone
         if admits_everyone and asked.has_login and rule in asked.rules:

@@ -45,13 +45,15 @@ def rows(context: RunContext) -> list[RecordRow]:
         it.key: None for it in context.changes.records.removed
     }
     records.update((it.key, it) for it in context.plan.records)
-    entries, result = context.memory.register.records, []
+    entries = context.memory.register.records
+    result = []
     for (host, family), record in records.items():
         namespaces = {it.namespace for it in record.owners} if record else set()
         entry = entries.get(f"{host}/{family}")
         if entry and not namespaces:
             namespaces.add(entry.namespace)
-        addresses, planned = tuple(sorted(observed[host, family])), record.ip if record else ""
+        addresses = tuple(sorted(observed[host, family]))
+        planned = record.ip if record else ""
         row = RecordRow(host, family.value, tuple(sorted(namespaces)), addresses, planned)
         state, message = _state_of(row, entry, context)
         if record and record.held and not message:

@@ -25,7 +25,8 @@ def checked_report(
 
     The checks compare each host with the register, and with `by_plan` also with the plan.
     """
-    snapshot, by_key = context.snapshot, {row.key: row for row in rows}
+    snapshot = context.snapshot
+    by_key = {row.key: row for row in rows}
     backends = Backends(snapshot, context.settings)
     for host in hosts(context, by_plan=by_plan):
         if row := by_key.get(host.live.key):
@@ -58,10 +59,12 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
             yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
         return
     if any(path.startswith(_ROUTING) for path in host.differing):
-        state, message = ReadyState.PENDING, "its paths or backends differ from the plan"
+        state = ReadyState.PENDING
+        message = "its paths or backends differ from the plan"
         changes_site = any(path.startswith("spec.tunnel") for path in host.differing)
         if host.was_deployed and not changes_site:
-            state, message = ReadyState.ERROR, "its paths or backends are not as pic set them"
+            state = ReadyState.ERROR
+            message = "its paths or backends are not as pic set them"
         yield HostProblem(Link.RESOURCE, state, message).cured_by(host.repair)
     elif any(path.startswith(_ACCESS) for path in host.differing) and not row.risks:
         message = "its access or its settings differ from its annotations"

@@ -78,7 +78,8 @@ def mentioned(*sides: FilesRead) -> set[str]:
 
 def _differing(new: FilesRead, old: FilesRead) -> Iterator[tuple[list[FileEntry], list[FileEntry]]]:
     """Yield the entries of each object and file that differs. Overlays have several of one name."""
-    news, olds = _by_key(new.entries), _by_key(old.entries)
+    news = _by_key(new.entries)
+    olds = _by_key(old.entries)
     for key in sorted(news.keys() | olds.keys()):
         if news[key] != olds[key]:
             yield news[key], olds[key]
@@ -112,10 +113,12 @@ class _Account:
 
     def unreviewed(self, news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Unrendered | None:
         """Return the change of an object or a file; None if it is reviewed or irrelevant."""
-        first, change = (*news, *olds)[0], _change(news, olds)
+        first = (*news, *olds)[0]
+        change = _change(news, olds)
         if all(map(self._is_irrelevant, (*news, *olds))):
             return None
-        come, gone = _lacking(news, olds), _lacking(olds, news)
+        come = _lacking(news, olds)
+        gone = _lacking(olds, news)
         differing = [*come, *gone]
         # With a variable in its name, pic cannot tell which object it is.
         is_named = "${" not in str(first.about)
@@ -191,7 +194,9 @@ class _Account:
         """Return a change with the values that it is about; None if all of them are harmless."""
         if len(come) != 1 or len(gone) != 1:
             return found
-        old, new, is_file = gone[0].content, come[0].content, come[0].role is EntryRole.FILE
+        old = gone[0].content
+        new = come[0].content
+        is_file = come[0].role is EntryRole.FILE
         is_release = not is_file and producers.is_release(part(new))
         is_workload = self._gatekeepers.has(come[0])
         if not (is_release or is_workload or (is_file and part(old) and part(new))):
@@ -253,7 +258,8 @@ def _producers_by_name(files: FilesRead) -> dict[Ref, list[Producer]]:
 
 def _lacking(entries: Sequence[FileEntry], others: Sequence[FileEntry]) -> list[FileEntry]:
     """Return an entry for each content that the other side does not have."""
-    contents, found = [it.content for it in others], []
+    contents = [it.content for it in others]
+    found = []
     for entry in entries:
         if entry.content not in contents:
             contents.append(entry.content)

@@ -52,10 +52,12 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     Raises:
         ManifestError: An unreadable file or a variable without a value hides what the branch does.
     """
-    old_files, new_files = old.files or FilesRead(), new.files or FilesRead()
+    old_files = old.files or FilesRead()
+    new_files = new.files or FilesRead()
     skipped = _unchanged_skipped(new_files, old_files)
     _unchanged_skipped(old_files, new_files)
-    olds, news = _by_ref(old), _by_ref(new)
+    olds = _by_ref(old)
+    news = _by_ref(new)
     touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
     gone = {ref: body for ref, body in olds.items() if ref in touched}
     unfilled = {*_unfilled(new, news, touched, settings), *_unfilled(old, gone, touched, settings)}
@@ -77,7 +79,8 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         namespaces=_whole_namespaces(new_files),
         unfilled=tuple(sorted(unfilled)),
     )
-    old_mistakes, old_unused = set(map(_mistake, old_files.misspelt)), set(old_files.unused)
+    old_mistakes = set(map(_mistake, old_files.misspelt))
+    old_unused = set(old_files.unused)
     # A review always says what it could not read, so the base must not make that an old notice.
     base_files = FilesRead(
         partial=not complete,
@@ -153,7 +156,8 @@ def _aged(raw: RawSnapshot, origins: Mapping[Ref, str]) -> RawSnapshot:
     objects: dict[str, list[Raw]] = {kind: [] for kind in raw.objects}
     places = {}
     for ref, body in _by_ref(raw).items():
-        aged, metadata = dict(body), body.get("metadata")
+        aged = dict(body)
+        metadata = body.get("metadata")
         if isinstance(metadata, Mapping):
             aged["metadata"] = {**metadata, "creationTimestamp": _CREATED}
         objects[ref.kind].append(aged)

@@ -218,7 +218,8 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     _refuse_changed(unfilled, new, old, settings)
     # With a variable in its name, pic cannot tell whether the branch deletes an object.
     unfilled += [it for it in unfilled_old if is_nameless(it.body)]
-    files, old_files = new.files or FilesRead(), old.files or FilesRead()
+    files = new.files or FilesRead()
+    old_files = old.files or FilesRead()
     if branch.base:
         files = account.of(files, old_files, settings)
     files = replace(

@@ -74,7 +74,8 @@ class Repository:
     def export(self, commit: str, scratch: Path) -> Path:
         """Write the files of a commit to a new folder in `scratch`, and return that folder."""
         # git archive would leave out the files that .gitattributes marks as export-ignore.
-        index, folder = str(scratch / "index"), scratch / "base"
+        index = str(scratch / "index")
+        folder = scratch / "base"
         folder.mkdir()
         self._output("read-tree", commit, GIT_INDEX_FILE=index)
         # Git LFS would download each of its files, for which a job may lack the credentials.

@@ -85,7 +85,8 @@ class Layout:
     def placement_of(self, path: str) -> Placement:
         """Return what happens to a file's objects. It lacks whatever the tools disagree about."""
         found = set(self._placements(PurePath(path)))
-        namespaces, variables = {it.namespace for it in found}, {it.variables for it in found}
+        namespaces = {it.namespace for it in found}
+        variables = {it.variables for it in found}
         return Placement(
             min(namespaces) if len(namespaces) == 1 else "",
             all(it.overrides for it in found),
@@ -96,7 +97,8 @@ class Layout:
     def _placements(self, file: PurePath) -> Iterator[Placement]:
         """Yield a placement for each way by which a file is applied."""
         # The last value says whether kustomizations list each step from the file to the place.
-        waiting, seen = [(file, Placement(), True)], set[tuple[PurePath, Placement, bool]]()
+        waiting = [(file, Placement(), True)]
+        seen = set[tuple[PurePath, Placement, bool]]()
         while waiting:
             place, inner, is_listed = step = waiting.pop()
             if step in seen:

@@ -20,7 +20,8 @@ class Places:
 
     def __init__(self, paths: Sequence[str], root: str) -> None:
         """`root` corresponds to a folder of the other side; it is empty if none is known."""
-        self._folders, self._root = {PurePath(it) for it in paths}, root
+        self._folders = {PurePath(it) for it in paths}
+        self._root = root
 
     def of(self, where: str) -> tuple[str, str]:
         """Return the path of a file below its flag's folder, and one that both sides share.
@@ -31,7 +32,8 @@ class Places:
         folder = next((it for it in file.parents if it in self._folders), None)
         if folder is None:
             return file.name, ""
-        name, real = file.relative_to(folder), PurePath(os.path.realpath(folder))
+        name = file.relative_to(folder)
+        real = PurePath(os.path.realpath(folder))
         if self._root and real.is_relative_to(self._root):
             return name.as_posix(), (real.relative_to(self._root) / name).as_posix()
         return name.as_posix(), name.as_posix()

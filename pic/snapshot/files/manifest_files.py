@@ -24,7 +24,8 @@ from pic.core.frozen import frozen
 from pic.model.files import SkippedFile
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 
-STDIN, STDIN_NAME = "-", "stdin"
+STDIN = "-"
+STDIN_NAME = "stdin"
 # Like kubectl, pic does not read `web.YAML`.
 EXTENSIONS = (".json", ".yaml", ".yml")
 CHART = "Chart.yaml"

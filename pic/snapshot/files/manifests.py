@@ -166,7 +166,8 @@ def read(
             unclear.
     """
     options = options or FileOptions()
-    filter_, places = options.filter(), Places(paths, options.root)
+    filter_ = options.filter()
+    places = Places(paths, options.root)
     misspelt: list[Misspelt] = []
     files = list(_files(paths, stdin, filter_, options, misspelt))
     layout = Layout({it.path: it.values for it in files} if options.compared else {})
@@ -297,8 +298,10 @@ def _laid_out(file: _File, layout: Layout, filter_: FileFilter, places: Places) 
 
 
 def _in_namespace(document: Document, placement: Placement) -> Document:
-    body, metadata = document.body, part(document.body, "metadata")
-    kind, namespace = listed_kind(body), placement.namespace
+    body = document.body
+    metadata = part(document.body, "metadata")
+    kind = listed_kind(body)
+    namespace = placement.namespace
     is_namespaced = kind.namespaced if kind else body["kind"] in _NAMESPACED
     if metadata and is_namespaced and (placement.overrides or not metadata.get("namespace")):
         return replace(document, body={**body, "metadata": {**metadata, "namespace": namespace}})
@@ -517,7 +520,8 @@ def _completed(item: Raw, inside: Raw) -> Raw:
 
 def _lacks_namespace(document: Document) -> bool:
     """Say whether an object of a kind that pic reads should name a namespace, and does not."""
-    kind, metadata = listed_kind(document.body), document.body.get("metadata")
+    kind = listed_kind(document.body)
+    metadata = document.body.get("metadata")
     if kind is None or not kind.namespaced or not isinstance(metadata, dict):
         return False
     return metadata.get("namespace") in (None, "")
@@ -577,7 +581,8 @@ def _as_json(body: Raw) -> str:
 
 def _twice(identity: _Identity, document: Document, first: Document) -> str:
     kind, namespace, name = identity
-    version, other = document.body["apiVersion"], first.body["apiVersion"]
+    version = document.body["apiVersion"]
+    other = first.body["apiVersion"]
     # Which of two versions kubectl applies depends on the versions that the API server serves.
     difference = "" if version == other else f", as {version} and as {other}"
     object_ = f"{namespace}/{name}" if namespace else name
@@ -593,7 +598,8 @@ def _identity(body: Raw) -> _Identity | None:
     The version does not count, and the API groups of a kind that pic reads count as one: an Ingress
     is the same object in extensions/v1beta1 and in networking.k8s.io/v1.
     """
-    kind, name = listed_kind(body), word(body, "metadata", "name")
+    kind = listed_kind(body)
+    name = word(body, "metadata", "name")
     namespace = part(body, "metadata").get("namespace") or DEFAULT_NAMESPACE
     if kind is None or not name or not isinstance(namespace, str):
         return None

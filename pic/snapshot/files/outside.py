@@ -20,7 +20,8 @@ OVERWRITES = "pic or another stack created the live object"
 PRETENDS = "it has the labels of pic"
 
 # The CRD sets them in the live object where a file leaves them out.
-DEFAULT_METHOD, DEFAULT_PRIORITY = "http", 100
+DEFAULT_METHOD = "http"
+DEFAULT_PRIORITY = 100
 
 _Bodies = Mapping[tuple[str, str], Raw]
 

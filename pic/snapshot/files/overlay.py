@@ -23,7 +23,8 @@ def lay_over(live: RawSnapshot, files: RawSnapshot, base: RawSnapshot | None = N
     `base` has the same files on the target branch.
     """
     files = _as_applied(files, live, base or RawSnapshot())
-    merged, origins = dict(live.objects), dict(live.origins)
+    merged = dict(live.objects)
+    origins = dict(live.origins)
     # PangolinResources are what pic writes. A file does not change what is live.
     for kind in live.objects.keys() & files.objects.keys() - {RESOURCE}:
         bodies = by_key(live, kind)
@@ -46,7 +47,8 @@ def _as_applied(files: RawSnapshot, live: RawSnapshot, base: RawSnapshot) -> Raw
     for key, body in by_key(files, INGRESS_CLASS).items():
         classes[key] = _merged(body, classes.get(key))
     default = default_class.among(classes.values())
-    lives, bases = by_key(live, INGRESS), by_key(base, INGRESS)
+    lives = by_key(live, INGRESS)
+    bases = by_key(base, INGRESS)
 
     def applied(body: Raw) -> Raw:
         key = key_of(INGRESS, body)
@@ -77,7 +79,8 @@ def _with_ingresses(files: RawSnapshot, change: Callable[[Raw], Raw]) -> RawSnap
     """Return the files with each Ingress changed, and still with its file and line."""
     if INGRESS not in files.objects:
         return files
-    ingresses, origins = list[Raw](), dict(files.origins)
+    ingresses = list[Raw]()
+    origins = dict(files.origins)
     for body in files.objects[INGRESS]:
         changed = change(body)
         ingresses.append(changed)

@@ -17,7 +17,8 @@ from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.snapshot.files import embedded
 from pic.snapshot.loose import group_of, maps_at, maps_in, name_of, part, texts_in, word
 
-HELM, ARGO = "helm", "argo"
+HELM = "helm"
+ARGO = "argo"
 _LONGEST_RELEASE = 53
 _EVERY_PATH = "."
 _VARYING = re.compile(r"[*?\[{$]")
@@ -76,7 +77,8 @@ def _own_mark(body: Raw) -> Mark:
 
 def flux_release_name(body: Raw) -> str:
     """Return the name of the release that Flux installs for a HelmRelease."""
-    own, target = _own_mark(body), word(body, "spec", "targetNamespace")
+    own = _own_mark(body)
+    target = word(body, "spec", "targetNamespace")
     name = f"{target}-{own.name}" if target else own.name
     if len(name) > _LONGEST_RELEASE:
         name = f"{name[:40]}-{hashlib.sha256(name.encode(errors='replace')).hexdigest()[:12]}"
@@ -84,7 +86,8 @@ def flux_release_name(body: Raw) -> str:
 
 
 def _flux_release(body: Raw) -> _Marks:
-    own, target = _own_mark(body), word(body, "spec", "targetNamespace")
+    own = _own_mark(body)
+    target = word(body, "spec", "targetNamespace")
     release = Mark(HELM, target or own.namespace, flux_release_name(body))
     # `helm template` does not run post-renderers, which may patch an Ingress.
     return ((own,),) if part(body, "spec").get("postRenderers") else ((own,), (release,))
@@ -114,7 +117,8 @@ def _argo_contents(body: Raw) -> list[Raw]:
 
 
 def _argo_releases(body: Raw) -> _Marks:
-    name, target = name_of(body), word(body, "spec", "destination", "namespace")
+    name = name_of(body)
+    target = word(body, "spec", "destination", "namespace")
     marks = tuple(
         Mark(HELM, target, word(it, "helm", "releaseName") or name) for it in _argo_contents(body)
     )
@@ -136,7 +140,8 @@ def _argo_paths(body: Raw) -> tuple[str, ...]:
         return (_EVERY_PATH,)
     paths = []
     for source in sources:
-        folder, helm = word(source, "path"), part(source, "helm")
+        folder = word(source, "path")
+        helm = part(source, "helm")
         if "chart" not in source and ("path" in source or "ref" not in source):
             paths.append(folder)
         files = [*texts_in(helm.get("valueFiles")), *texts_in(helm.get("fileParameters"))]
@@ -239,7 +244,8 @@ _BY_KIND = {
 
 def row_of(body: Raw) -> ProducerKind | None:
     """Return the row of an object; None if it produces no Ingress."""
-    group, kind = group_of(body), text(body.get("kind"))
+    group = group_of(body)
+    kind = text(body.get("kind"))
     is_harmless = f".{group}".endswith(_HARMLESS) or kind.endswith(_HARMLESS_KINDS)
     row = _BY_KIND.get((group, kind), _OF_OPERATOR if "." in group and not is_harmless else None)
     return row if row and row.applies(body) else None
@@ -268,7 +274,8 @@ def has_chart(body: Raw) -> bool:
 
 def marks_of(body: Raw) -> Iterator[Mark]:
     """Yield what an object says about the tools that have made it."""
-    labels, notes = part(body, "metadata", "labels"), part(body, "metadata", "annotations")
+    labels = part(body, "metadata", "labels")
+    notes = part(body, "metadata", "annotations")
     namespace = word(body, "metadata", "namespace")
     if labels.get("app.kubernetes.io/managed-by") == "Helm":
         yield Mark(HELM, namespace, word(labels, "app.kubernetes.io/instance"))

@@ -35,7 +35,8 @@ _MAY_BE_SKIPPED = (
 # What flate writes for a value that SOPS has encrypted.
 _PLACEHOLDER = re.compile(rb"\.\.PLACEHOLDER_([\w-]+)\.\.", re.IGNORECASE)
 # Shorter texts are also the words of any message.
-_SHORTEST_VALUE, _SHORTEST_PART = 3, 8
+_SHORTEST_VALUE = 3
+_SHORTEST_PART = 8
 
 
 def run(command: str, options: FileOptions, sides: Sides, copy: Path) -> ToolResult:

@@ -135,7 +135,8 @@ def run(
     Raises:
         ManifestError: It cannot be started, or takes or writes too much.
     """
-    process, late = _started(argv, where, folder), threading.Event()
+    process = _started(argv, where, folder)
+    late = threading.Event()
 
     def stop() -> None:
         late.set()

@@ -149,7 +149,8 @@ def _of_chart(documents: list[Raw]) -> dict[str, object]:
 
 
 def _releases(document: Raw) -> Iterator[_Release]:
-    spec, name = part(document, "spec"), name_of(document)
+    spec = part(document, "spec")
+    name = name_of(document)
     match word(document, "kind"):
         case "":
             is_ours = document.keys() <= chart_values.KEYS or "settings" in document

@@ -43,7 +43,8 @@ class Substitution:
 
     def add(self, inline: Mapping[str, str], where: str) -> None:
         """Use the variables of a Flux Kustomization for the next objects. The given ones win."""
-        self._values, self._where = self._given, where
+        self._values = self._given
+        self._where = where
         own = {name: _VARIABLE.sub(self._replace, value) for name, value in inline.items()}
         self._values = {**own, **self._given}
 
@@ -66,7 +67,8 @@ class Substitution:
                 continue
             # Flux fills in YAML that has lost its quotes. So `${PORT}` becomes a number, and people
             # write `${quote}${SSO}${quote}` to get a text.
-            value, is_annotation = parse_scalar(filled), holder is annotations
+            value = parse_scalar(filled)
+            is_annotation = holder is annotations
             if text.startswith("${") and (quoted := _QUOTED.fullmatch(filled)):
                 holder[key] = quoted[1] or quoted[2] or ""
             elif is_annotation and isinstance(value, int | float):
@@ -83,7 +85,8 @@ class Substitution:
     def _replace(self, match: re.Match[str]) -> str:
         if not match[2]:
             return "$"
-        value, operation = self._values.get(match[2]), _NESTED.sub(self._replace, match[3])
+        value = self._values.get(match[2])
+        operation = _NESTED.sub(self._replace, match[3])
         if match[1]:
             value = None if value is None or operation else str(len(value.encode()))
         else:
@@ -125,7 +128,8 @@ def _expanded(value: str | None, operation: str) -> str | None:
         return _replaced(value, change[1], old, new)
     if (trim := _TRIM.fullmatch(operation)) and len(value) <= LONGEST_NAME:
         return _trimmed(value, trim[1], trim[2])
-    first, rest = value[:1], value[1:]
+    first = value[:1]
+    rest = value[1:]
     cased = {"^^": value.upper(), ",,": value.lower(), "^": first.upper() + rest}
     return {"": value, ",": first.lower() + rest, **cased}.get(operation)
 

@@ -121,7 +121,8 @@ def _json_documents(text: str) -> list[ParsedDocument]:
         parse_constant=_refuse, parse_float=parse_number, object_pairs_hook=_from_pairs
     )
     parsed: list[ParsedDocument] = []
-    line, position = 1, 0
+    line = 1
+    position = 0
     while found := _NOT_SPACE.search(text, position):
         start = found.start()
         line += text.count("\n", position, start)

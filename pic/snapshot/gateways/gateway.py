@@ -37,7 +37,8 @@ _OPERATORS = {
 
 def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
     """Parse a Gateway, or what a ListenerSet has in common with one."""
-    spec, status = map_field(body, "spec"), map_field(body, "status")
+    spec = map_field(body, "spec")
+    status = map_field(body, "status")
     states = {text(it.get("name")): it for it in maps_field(status, "status.listeners")}
     listeners = maps_field(spec, "spec.listeners")
     addresses = maps_field(status, "status.addresses")
@@ -68,7 +69,8 @@ def listener_set(body: Raw) -> Gateway:
 def grant(body: Raw) -> Grant:
     """Parse a ReferenceGrant, of version v1 or v1beta1."""
     spec = map_field(body, "spec")
-    origins, targets = maps_field(spec, "spec.from"), maps_field(spec, "spec.to")
+    origins = maps_field(spec, "spec.from")
+    targets = maps_field(spec, "spec.to")
     return Grant(
         parse.identity(body)[0],
         frozenset(text(it.get("namespace")) for it in origins if kind_of(it) == HTTP_ROUTE),

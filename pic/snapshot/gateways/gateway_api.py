@@ -59,7 +59,8 @@ def _parents(
         (GATEWAY, it.source.namespace, it.source.name): (it.source, spec) for it, spec in gateways
     }
     for parent, spec in (*gateways, *sets):
-        head, gateway_spec = parent.source, spec
+        head = parent.source
+        gateway_spec = spec
         if parent.parent and parent.parent.key in by_key:
             head, gateway_spec = by_key[parent.parent.key]
         controller = classes.get(head.class_name) or head.class_name

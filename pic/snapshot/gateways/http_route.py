@@ -47,7 +47,8 @@ _NEW_PATH = re.compile(r"/[-A-Za-z0-9/._~!&'()*+,;=:@%]{0,1023}")
 # What Pangolin takes: a token, and printable ASCII that is no template.
 _NAME = r"(?!(?i:host)(:|$))[-A-Za-z0-9!#$%&'*+.^_|~]+"
 _HEADER = re.compile(_NAME + r": (?!.*\{\{)[ -~]+")
-_OF_REQUEST, _OF_RESPONSE = "requestHeaderModifier", "responseHeaderModifier"
+_OF_REQUEST = "requestHeaderModifier"
+_OF_RESPONSE = "responseHeaderModifier"
 _MODIFIERS = {"RequestHeaderModifier": _OF_REQUEST, "ResponseHeaderModifier": _OF_RESPONSE}
 
 
@@ -57,7 +58,8 @@ def route(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    head, spec = parse.source(body, names.HTTP_ROUTE), map_field(body, "spec")
+    head = parse.source(body, names.HTTP_ROUTE)
+    spec = map_field(body, "spec")
     namespace = head.keywords["namespace"]
     hostnames = [text(it) for it in list_field(spec, "spec.hostnames")]
     parents = [parent_ref(it, namespace) for it in maps_field(spec, "spec.parentRefs")]
@@ -111,7 +113,8 @@ class _RuleReader:
     """Collects what is unsupported while it reads one rule."""
 
     def __init__(self, where: str, namespace: str) -> None:
-        self.where, self.namespace = where, namespace
+        self.where = where
+        self.namespace = namespace
         self.unsupported: list[str] = []
         self.mistakes: list[tuple[Reason, str]] = []
         self.filters: list[str] = []
@@ -160,7 +163,8 @@ class _RuleReader:
             self.mistake(Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed)
         if kind is None or (needs_prefix and kind is not PathType.PREFIX):
             self.unsupported.append(f"{where}.path.type")
-        first, others = next(iter(backends), None), tuple(backends[1:])
+        first = next(iter(backends), None)
+        others = tuple(backends[1:])
         value = text(path.get("value")) or "/"
         return IngressPath(value, kind or PathType.EXACT, first, where, others, self.rewrite)
 

@@ -21,7 +21,8 @@ def authorization(spec: Raw, title: str) -> Iterator[Filter]:
     Raises:
         MalformedError: A field has the wrong type.
     """
-    action, rules = text(spec.get("action")) or "ALLOW", maps_field(spec, "spec.rules")
+    action = text(spec.get("action")) or "ALLOW"
+    rules = maps_field(spec, "spec.rules")
     has_catch_all = any(not any(rule.values()) for rule in rules)
     if action == "AUDIT" or (action == "ALLOW" and has_catch_all):
         return

@@ -26,7 +26,8 @@ _READERS: Mapping[str, Callable[[Raw, str], Iterable[Filter]]] = {
     kinds.ISTIO_POLICY: istio.authorization,
 }
 # A policy of Istio may select the pods of a Gateway, and one in this namespace those of all.
-_POD, _ISTIO_ROOT = "Pod", "istio-system"
+_POD = "Pod"
+_ISTIO_ROOT = "istio-system"
 _POD_LABELS = (parse.GATEWAY_LABEL, "istio.io/gateway-name")
 
 
@@ -53,7 +54,8 @@ def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyTarg
     Raises:
         MalformedError: A field has the wrong type, or a target lacks its kind or its name.
     """
-    namespace, spec = namespace_of(body), map_field(body, "spec")
+    namespace = namespace_of(body)
+    spec = map_field(body, "spec")
     one = map_field(spec, "spec.targetRef")
     references = [it for it in (one, *maps_field(spec, "spec.targetRefs")) if it]
     found = [_named(it, kind, namespace) for it in references]

@@ -55,7 +55,8 @@ def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> Pro
                 Reference(word(named, "group"), word(named, "kind"), namespace, word(named, "name"))
             )
         elif kind == "ExternalAuth":
-            name, spec_hash = f"{kind} on {title}", hashed(item.get("externalAuth"))
+            name = f"{kind} on {title}"
+            spec_hash = hashed(item.get("externalAuth"))
             found.append(Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash))
         elif kind not in _HARMLESS_FILTERS:
             found.append(_unknown(kind or "a filter without a type", title))

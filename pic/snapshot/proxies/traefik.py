@@ -75,7 +75,8 @@ def ingress_route(body: Raw) -> IngressRoute:
     namespace = word(body, "metadata", "namespace") or "default"
     name = name_of(body)
     title = f"{INGRESS_ROUTE} {namespace}/{name}"
-    spec, annotations = part(body, "spec"), part(body, "metadata", "annotations")
+    spec = part(body, "spec")
+    annotations = part(body, "metadata", "annotations")
     route = IngressRoute(
         namespace,
         name,
@@ -140,7 +141,8 @@ def _rule(body: Raw, namespace: str, title: str) -> ProxyRule:
 
 
 def _with_services(rule: ProxyRule, services: list[Raw], namespace: str) -> ProxyRule:
-    extensions, backends = list(rule.extensions), []
+    extensions = list(rule.extensions)
+    backends = []
     for service in services:
         backends.append(_reference(service, word(service, "kind") or SERVICE, namespace))
         extensions += _middlewares(service, namespace)

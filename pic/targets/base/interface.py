@@ -359,7 +359,8 @@ class Target(ABC):
     def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the same as an entry of the register."""
         spec = self.decode(host, entry, published).spec
-        sso, blocked = bool(spec.http.sso), bool(spec.http.block_access)
+        sso = bool(spec.http.sso)
+        blocked = bool(spec.http.block_access)
         return HostEntry(host, *entry.key, sso=sso, block_access=blocked, access=spec.access)
 
     def own_records(

@@ -7,7 +7,8 @@ from pic.settings.parse import Settings
 from pic.targets.base.interface import Provider
 
 # The provider allows 50 requests a second by default, which is slower than the engine.
-QPS, BURST = 1000, 2000
+QPS = 1000
+BURST = 2000
 
 
 @cache

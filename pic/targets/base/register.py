@@ -33,7 +33,8 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
     """
     stored = (snapshot.registers or {}).get(stack, Register())
     live = {*stored.parts, *stored.unreadable}
-    namespace, planned = register_namespace(settings), plan.register or Register()
+    namespace = register_namespace(settings)
+    planned = plan.register or Register()
     state = snapshot.state or StateMemory()
     # In a new cluster the engine replaces each ConfigMap that its state has, and it refuses to
     # replace what it is told to import.

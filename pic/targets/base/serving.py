@@ -52,7 +52,8 @@ def _with_plain_error(method: Callable[..., Awaitable[Any]]) -> Any:
                 raise
             trailing: tuple[tuple[str, bytes], ...] = ()
             if isinstance(cause, partial.PartialError):
-                trailing, cause = partial.metadata(cause), cause.reason
+                trailing = partial.metadata(cause)
+                cause = cause.reason
             await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
 
     return call
@@ -83,7 +84,8 @@ async def serve(
         announce: Receives the port.
         parent: The pid of the engine.
     """
-    stopped, loop = asyncio.Event(), asyncio.get_running_loop()
+    stopped = asyncio.Event()
+    loop = asyncio.get_running_loop()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         loop.add_signal_handler(number, stopped.set)
     server = grpc.aio.server(options=_OPTIONS)

@@ -21,7 +21,8 @@ def checked(ask: Ask, question: str, problem: Callable[[str], str], *, needed: s
         needed: What it costs to leave the question open. With it, a first empty answer is asked
             again. A second one counts, because the end of the input looks the same.
     """
-    answer, again = ask(question), question.rpartition("\n")[2]
+    answer = ask(question)
+    again = question.rpartition("\n")[2]
     while said := problem(answer) if answer else needed:
         needed = needed if answer else ""
         answer = ask(f"{said}\n{again}")

@@ -156,7 +156,8 @@ async def _release(run: HookContext, namespace: str, name: str, in_thread: InThr
     """Return a live object once it may be deleted; None if it does not exist."""
     live = await in_thread(partial(_check, run, namespace, name))
     if live and run.unpublish:
-        path, title = _path(namespace, name), f"{namespace}/{name}"
+        path = _path(namespace, name)
+        title = f"{namespace}/{name}"
         await Unpublisher(run.transport, path, title, in_thread, LONGEST_SECONDS).block(live)
     return live
 
@@ -233,7 +234,8 @@ def _path(namespace: str, name: str) -> str:
 def _identity(inputs: Values) -> tuple[str, str, Owner]:
     """Return the namespace and name of an object, and the Ingress that controls it."""
     metadata = mapping(inputs.get("metadata"), "metadata")
-    namespace, name = str(metadata.get("namespace")), str(metadata.get("name"))
+    namespace = str(metadata.get("namespace"))
+    name = str(metadata.get("name"))
     owners = metadata.get("ownerReferences") or [{}]
     labels = mapping(metadata.get("labels"), "metadata.labels")
     first = mapping(owners[0] if isinstance(owners, list) else {}, "owner")

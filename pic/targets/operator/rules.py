@@ -129,7 +129,8 @@ class OperatorRules(HostRules):
             search = (tunnel_namespace,)
         tunnel = self._locate(name, search, namespace)
         doubt = self.absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
-        ref, organization = self._ref(tunnel, namespace), self._organization(tunnel)
+        ref = self._ref(tunnel, namespace)
+        organization = self._organization(tunnel)
         # Commits have no status. Without a verified domain, no host of the base could change.
         if self.absences.compared:
             return ResolvedTunnel(ref, None, "", doubt)

@@ -48,7 +48,8 @@ class OperatorTarget(Target):
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one resource for each public host."""
-        snapshot, settings = request.snapshot, request.settings
+        snapshot = request.snapshot
+        settings = request.settings
         desired = desired_hosts(request, rules.OperatorRules(snapshot, settings), notices)
         notices.put(*rules.too_many(snapshot, desired.resources, settings.operator_limit))
         if settings.take_over:

@@ -55,7 +55,9 @@ def _sorted(names: Iterable[str]) -> tuple[str, ...]:
 
 def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
     """Return what a deployment has declared, of which the state keeps the ids of members."""
-    roles, users, emails = wanted.roles, wanted.users, wanted.emails
+    roles = wanted.roles
+    users = wanted.users
+    emails = wanted.emails
     return Access(
         None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
         None if users is None else _sorted(naming.user_name(known, it) for it in users),
@@ -87,7 +89,8 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
         known: The roles and users of the organisation.
         live: The resource. Its members stay where their names no longer say who they are.
     """
-    who, emails = known or Members(), access.emails
+    who = known or Members()
+    emails = access.emails
     roles = {it: naming.role_name(who, it) for it in (live.role_ids if live else ())}
     users = {it: naming.user_name(who, it) for it in (live.user_ids if live else ())}
     return {

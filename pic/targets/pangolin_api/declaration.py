@@ -153,7 +153,9 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     Raises:
         PangolinError: The base domain or the site does not exist any more.
     """
-    http, spec, published = resource.spec.http, resource.spec, rows.published
+    http = resource.spec.http
+    spec = resource.spec
+    published = rows.published
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
@@ -161,7 +163,8 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     port = Port.named(resource.host.partition("/")[0])
     host = port.name if port else host
     number = live.pangolin_id if live else NO_ID
-    placed, detail = sites.placed(published, resource, number), published.detail(number)
+    placed = sites.placed(published, resource, number)
+    detail = published.detail(number)
     if resource.held and live and not live.routing.is_read:
         placed = []  # the provider leaves them
     # Only a move needs the id, so a host that has lost its base domain can still be closed.

@@ -41,14 +41,16 @@ from pic.targets.pangolin_api.client import client, naming, self_test
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.reading import Reader
 
-PLUGIN, REACHED, TLS = "pangolin plugin", "pangolin api", "pangolin TLS"
-KEY, SITES, DOMAINS, RESOURCES = (
-    "pangolin key",
-    "pangolin sites",
-    "pangolin domains",
-    "pangolin resources",
-)
-MEMBERS, HOSTS, SELF_TEST = "pangolin members", "pangolin hosts", "self-test"
+PLUGIN = "pangolin plugin"
+REACHED = "pangolin api"
+TLS = "pangolin TLS"
+KEY = "pangolin key"
+SITES = "pangolin sites"
+DOMAINS = "pangolin domains"
+RESOURCES = "pangolin resources"
+MEMBERS = "pangolin members"
+HOSTS = "pangolin hosts"
+SELF_TEST = "self-test"
 AFTER = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
 CONNECT_SECONDS = 5.0
 _MOST_NAMES = 5
@@ -124,7 +126,9 @@ def _tls(settings: Settings) -> Finding:
 
 def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
     try:
-        resources, sites, domains = reader.resources(), reader.sites(), reader.domains()
+        resources = reader.resources()
+        sites = reader.sites()
+        domains = reader.domains()
     except PangolinError as error:
         yield failed_by(KEY, error)
         yield from (skipped(name, "the check of the key failed") for name in AFTER[1:])
@@ -180,7 +184,8 @@ def _rights(reader: Reader, ours: Sequence[PublicResource]) -> Iterator[Finding]
 def _members(reader: Reader) -> Finding:
     """List roles and users, which only `sso-roles` and `sso-users` need."""
     try:
-        roles, users = reader.roles(), reader.users()
+        roles = reader.roles()
+        users = reader.users()
     except PangolinError as error:
         if error.kind is FailureClass.AUTH:
             return skipped(MEMBERS, f"sso-roles and sso-users cannot be used: {error}")

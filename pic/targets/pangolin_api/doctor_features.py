@@ -24,7 +24,9 @@ from pic.targets.pangolin_api.client import answers, locks, private, self_test
 from pic.targets.pangolin_api.client.errors import NoRouteError
 from pic.targets.pangolin_api.client.reading import Reader
 
-LOCKS, PRIVATE, PORTS = "pangolin locks", "pangolin private", "pangolin ports"
+LOCKS = "pangolin locks"
+PRIVATE = "pangolin private"
+PORTS = "pangolin ports"
 # An absent value might count as none, which removes a lock.
 _REFUSED = {"password": 0, "pincode": 0}
 # The feature of the self-test for each of these parts of `Access`.
@@ -64,7 +66,8 @@ def examine(
 
 def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
     """Return the optional features of the self-test that the sources or the register use."""
-    used, parts = needs.of(raw), needs.parts_in_use(raw)
+    used = needs.of(raw)
+    parts = needs.parts_in_use(raw)
     features = {_LISTS[it] for it in parts if it in _LISTS}
     features |= {self_test.PORTS[it] for it, _ in _asked_ports(raw, settings)}
     if settings.read_secrets:
@@ -117,7 +120,8 @@ def _private(reader: Reader) -> Finding:
         return failed(PRIVATE, str(error), exit_code=USAGE)
     if problem := forbidden(reader, private.CREATE, ("PUT", f"{reader.org_path}/site-resource")):
         return failed(PRIVATE, problem, exit_code=USAGE)
-    tried, untried = permissions(private.CREATE), permissions(private.UPDATE, private.DELETE)
+    tried = permissions(private.CREATE)
+    untried = permissions(private.UPDATE, private.DELETE)
     advice = f"only a deployment shows whether the key has {untried}"
     return passed(PRIVATE, f"the key has {tried}, and sees {count} private resources", advice)
 

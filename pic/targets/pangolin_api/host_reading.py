@@ -29,7 +29,8 @@ class ApiHostReader:
     """Answers questions about single resources, over one connection."""
 
     def __init__(self, reader: Reader, members: Members | None) -> None:
-        self._reader, self._members = reader, members
+        self._reader = reader
+        self._members = members
         self._values: dict[str, Any] = {}
 
     @property
@@ -86,7 +87,9 @@ class ApiHostReader:
         return cast("T", self._values.setdefault(repr(value), value))
 
     def _resource(self, question: Question) -> tuple[model.Live | RejectedError, AccessPolicy]:
-        reader, row, managed = self._reader, question.row, question.managed
+        reader = self._reader
+        row = question.row
+        managed = question.managed
         if question.level is DetailLevel.WHOLE:
             return policies.whole(reader, row, self._members, managed)
         reader = reader.for_host(row)
@@ -147,7 +150,8 @@ def _narrowed(earlier: HostReading, question: Question) -> HostReading:
 
 
 def _detail(live: model.Live, asked: Access) -> Detail:
-    fields, in_force = live.fields, live.rules_in_force
+    fields = live.fields
+    in_force = live.rules_in_force
     words = forwarding.of(fields, is_port=bool(live.port))
     if any(targets.has_own_request(it.fields) for it in live.targets):
         words[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"

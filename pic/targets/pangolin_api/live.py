@@ -122,7 +122,8 @@ def of_row(
     offered: bool = False,
 ) -> PangolinHost:
     """Return a resource as the object of a register's entry."""
-    reading, detail = published.readings.get(row.id), published.detail(row.id)
+    reading = published.readings.get(row.id)
+    detail = published.detail(row.id)
     unread = reading.problem if reading else ""
     if not unread and detail is None:
         unread = specs.unlisted(row)
@@ -201,7 +202,8 @@ class _Conversion:
 
     def _relevant(self) -> Iterable[PublicResource]:
         """Return the rows, without those of other stacks that this one cannot ask for."""
-        rows, markers = self.published.resources, self.markers
+        rows = self.published.resources
+        markers = self.markers
         is_needed = self.memory.other_stacks is None or self.memory.limits.settings.take_over
         if is_needed or any(map(_may_rename, self.snapshot.ingresses)):
             return rows

@@ -71,7 +71,8 @@ def asking(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
 
 def of(raw: RawSnapshot) -> Needs:
     """Return what the objects of a cluster need."""
-    written, used = _annotations(raw), parts_in_use(raw)
+    written = _annotations(raw)
+    used = parts_in_use(raw)
     rules = str([it.get(f"{PREFIX}rules") for it in written]).lower().replace("_", "-")
     return Needs(
         "roles" in used or "users" in used,

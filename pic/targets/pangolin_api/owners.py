@@ -26,7 +26,8 @@ class Owners:
     """Matches resources with the sources of a snapshot."""
 
     def __init__(self, snapshot: Snapshot, memory: Memory) -> None:
-        self._snapshot, self._memory = snapshot, memory
+        self._snapshot = snapshot
+        self._memory = memory
 
     @cached_property
     def claimants(self) -> Mapping[str, Sequence[Ingress]]:
@@ -44,7 +45,8 @@ class Owners:
     @cached_property
     def _claims(self) -> Mapping[str, Sequence[Claim]]:
         """The same as claims. Only planning knows which sources count, and what their proxy is."""
-        snapshot, memory = self._snapshot, self._memory
+        snapshot = self._snapshot
+        memory = self._memory
         request = PlanRequest(snapshot, memory.limits.settings, memory.ownership.stack, memory)
         inventory = Inventory(snapshot.live, memory)
         claims = claiming.claims_of(request, ApiRules(snapshot, {}), inventory, NoticeLog())

@@ -92,7 +92,8 @@ def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
     """
     # The list comes first. Whoever has created a site in it had stored the Secret before.
     sites = reader.sites()
-    site, credentials = _named(sites, name), secret.read()
+    site = _named(sites, name)
+    credentials = secret.read()
     if site and not credentials:
         raise SettingsError(
             [
@@ -151,7 +152,8 @@ def _refuse_other_site(
     if not credentials.site:
         return
     bound_org, _, number = credentials.site.rpartition("/")
-    bound, site = next((it for it in sites if str(it.id) == number), None), _named(sites, name)
+    bound = next((it for it in sites if str(it.id) == number), None)
+    site = _named(sites, name)
     # After Pangolin is restored from a backup, another site may get the number. The newt decides.
     has_newt = {it: _has_newt(reader, it, credentials) for it in {bound, site} if it}
     if site and has_newt[site]:

@@ -68,7 +68,8 @@ def read(
         PangolinError: It cannot be read completely.
     """
     reader, rows = _resources(settings, environment, timeouts, word)
-    sites, domains = reader.sites(), reader.domains()
+    sites = reader.sites()
+    domains = reader.domains()
     refuse_nothing(settings, rows or sites or domains)
     published = Published(
         settings.pangolin_url,

@@ -49,7 +49,8 @@ class ApiRules(HostRules):
             memory: Says which other stack has a host.
         """
         super().__init__(snapshot)
-        self._snapshot, self._published = snapshot, snapshot.published
+        self._snapshot = snapshot
+        self._published = snapshot.published
         self._organization = organization(snapshot.published) if snapshot.published else None
         self._unmoved = unmoved
         self._found: dict[str, ResolvedTunnel | Problem] = {}
@@ -110,7 +111,8 @@ class ApiRules(HostRules):
 
     def uncovered(self, placement: DomainPlacement) -> Problem | None:
         """Return that the organisation does not cover a host, which Pangolin does not check."""
-        host, org = placement.host, placement.organization
+        host = placement.host
+        org = placement.organization
         if not placement.unverified and placement.domain in org.verified:
             return None
         verified = ", ".join(org.verified) or "none"
@@ -150,7 +152,8 @@ class ApiRules(HostRules):
         """Return that a resource in Pangolin has a host, which this stack did not make."""
         if not other.pangolin_id:
             return None
-        host, is_private = applicant.host, other.pangolin_id.private
+        host = applicant.host
+        is_private = other.pangolin_id.private
         if kind is OwnerKind.OTHER_STACK:
             usual = self._of_stack(applicant, other)
         elif kind is OwnerKind.EARLIER:

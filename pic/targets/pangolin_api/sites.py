@@ -39,7 +39,8 @@ def placed(
         resource: What should exist.
         number: The id of its live resource; `NO_ID` if it has none.
     """
-    spec, detail = resource.spec, published.detail(number)
+    spec = resource.spec
+    detail = published.detail(number)
     if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
         # A killed run leaves a host without a target, or between two sites. It is held like that.
         return in_force(detail.targets)

@@ -55,7 +55,8 @@ def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
 
     The base domain is left out, because both specs are for the same host name.
     """
-    targets, access = spec.targets, spec.access
+    targets = spec.targets
+    access = spec.access
     if listed_only:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
         targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))

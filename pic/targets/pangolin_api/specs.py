@@ -46,7 +46,8 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
     http = _http(published, row, entry, is_made=is_made)
     if row.name == naming.changing(row.host):
         # A killed run left its own block. The guard must not take that for one that was asked for.
-        enabled, http = False, replace(http, block_access=entry.block_access)
+        enabled = False
+        http = replace(http, block_access=entry.block_access)
     return Spec(
         enabled=enabled,
         name=row.name,
@@ -69,7 +70,8 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
     """
     read = _read_policy(published, row)
     found = read or policies.listed(row)
-    own, remembered = has.policy, entry.policy
+    own = has.policy
+    remembered = entry.policy
     # Pangolin shows that there is a lock, and only pic knows from which Secret it was set.
     values: dict[str, Any] = {
         lock: stamp for lock, stamp in own.locks.items() if lock in found.locks

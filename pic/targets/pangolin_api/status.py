@@ -16,8 +16,11 @@ from pic.targets.pangolin_api.host import renamed
 from pic.targets.pangolin_api.live import UNLISTED
 from pic.targets.pangolin_api.sites import site_name
 
-DISABLED, BLOCKED, PUBLISHED = "disabled", "blocked", "published"
-_ONLINE, _UNHEALTHY = "online", "unhealthy"
+DISABLED = "disabled"
+BLOCKED = "blocked"
+PUBLISHED = "published"
+_ONLINE = "online"
+_UNHEALTHY = "unhealthy"
 
 
 def rows(request: StatusRequest) -> Iterator[StatusRow]:

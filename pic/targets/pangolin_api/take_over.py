@@ -34,7 +34,8 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
 
     A resource that the setting names, and that pic cannot take over, has the cause in `refusal`.
     """
-    published, named = snapshot.published or Published(), _named(snapshot, settings)
+    published = snapshot.published or Published()
+    named = _named(snapshot, settings)
     if not named:
         return snapshot
     hindrances = rules.hindrances(snapshot)
@@ -78,7 +79,8 @@ def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
     """
     if not settings.take_over:
         return []
-    hosts, earlier = frozenset(settings.take_over), short_name(settings.adopt_from)
+    hosts = frozenset(settings.take_over)
+    earlier = short_name(settings.adopt_from)
     ids = {
         it.pangolin_id
         for it in snapshot.live
@@ -147,7 +149,8 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
 
 def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource has and keeps."""
-    has, asked = live.policy, resource.spec.policy
+    has = live.policy
+    asked = resource.spec.policy
     if has.shared:
         yield f"shared policy {has.shared}"
     if has.sso and asked.sso:
@@ -159,7 +162,8 @@ def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
 
 def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource keeps, although no annotation sets it."""
-    has, asked = live.policy, resource.spec.policy
+    has = live.policy
+    asked = resource.spec.policy
     yield from in_words(has.taking(OPEN, asked.managed))
     # Unknown members do not count without `sso`.
     unknown = {*has.remembered, *has.unknown}.difference(() if has.sso else MEMBERS)

@@ -152,7 +152,9 @@ class PangolinApi(Target):
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one resource for each public host."""
-        snapshot, memory, settings = request.snapshot, request.memory, request.settings
+        snapshot = request.snapshot
+        memory = request.memory
+        settings = request.settings
         unmoved = publishing.unmoved(snapshot, memory, settings)
         answers = rules.ApiRules(snapshot, unmoved, memory)
         desired = desired_hosts(request, answers, notices)
@@ -273,7 +275,8 @@ class PangolinApi(Target):
     def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
         """Return the resource as pic would read it back."""
         del settings
-        labels, made = resource.labels, ResourceId(number)
+        labels = resource.labels
+        made = ResourceId(number)
         # Pangolin stores no owners. A deployment finds the source of a host again, but no Gateway.
         if labels.get(names.KIND_LABEL) == names.GATEWAY:
             labels = {**labels, names.UID_LABEL: ""}

@@ -35,15 +35,21 @@ from pic.targets.pihole.client.lock import LockTimeouts
 from pic.targets.pihole.client.v6_session import Session
 
 PLUGIN = "pihole plugin"
-REACHED, TLS, LOGIN = "pihole", "pihole TLS", "pihole login"
-RIGHTS, SEATS, RECORDS = "pihole rights", "pihole seats", "pihole records"
+REACHED = "pihole"
+TLS = "pihole TLS"
+LOGIN = "pihole login"
+RIGHTS = "pihole rights"
+SEATS = "pihole seats"
+RECORDS = "pihole records"
 AFTER_LOGIN = (RIGHTS, SEATS, RECORDS)
 
 CONNECT_SECONDS = 5.0
 AUTH = "/api/auth"
 SESSIONS = "/api/auth/sessions"
 API = "/api/config/webserver/api"
-WEB, APP, CLI = "the web password", "an app password", "its CLI password"
+WEB = "the web password"
+APP = "an app password"
+CLI = "its CLI password"
 ANY = "any password, because it has none"
 _NEARLY_FULL = 0.8
 # The status codes of the interface for a client that has not logged in.
@@ -193,7 +199,8 @@ def _rights(session: Session, password: str) -> Iterator[Finding]:
 def _seats(session: Session, used: int) -> Iterator[Finding]:
     """Judge the sessions of others: the one of the doctor ends at once."""
     limit = _setting(session, "max_sessions")
-    message, advice = f"{used} of {limit} sessions are in use, not counting this check", ""
+    message = f"{used} of {limit} sessions are in use, not counting this check"
+    advice = ""
     if limit == 1:
         advice = "raise webserver.api.max_sessions, so that pic and a browser can both log in"
     elif used and limit == used + 1:

@@ -73,13 +73,15 @@ class PiholeTarget(Target):
         """Return one record for each host and address family."""
         desired = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
         dns_records.report_lost(request, desired.records, notices)
-        live, url = request.snapshot.records or (), request.settings.pihole_url
+        live = request.snapshot.records or ()
+        url = request.settings.pihole_url
         notices.put(*markers.notices(live, desired.records, url))
         return replace(desired, removal_reasons=change_reasons.of_records(request, desired))
 
     def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return which of URL, address and password are missing."""
-        or_url, or_address = ", or PIHOLE_URL", ", or DEFAULT_TARGET_IP,"
+        or_url = ", or PIHOLE_URL"
+        or_address = ", or DEFAULT_TARGET_IP,"
         if wording.is_component():
             # A component takes no setting from the environment.
             or_url = or_address = ""

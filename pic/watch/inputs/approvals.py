@@ -61,7 +61,8 @@ class PendingApprovals:
         now = self.transport.now()
         ended = [it for it in found if it.uid in self._spent or expired(it.since, now, VALID)]
         self._remove(ended)
-        before, self._waiting = self._waiting, [it for it in found if it not in ended][:_MOST]
+        before = self._waiting
+        self._waiting = [it for it in found if it not in ended][:_MOST]
         for approval in self._waiting:
             if approval not in before:
                 self.log(logs.INFO, f"the digest {approval.digest} was approved")
@@ -69,7 +70,8 @@ class PendingApprovals:
 
     def spend(self) -> bool:
         """Use up the approvals that wait, and say whether there were any."""
-        spent, self._waiting = self._waiting, []
+        spent = self._waiting
+        self._waiting = []
         self._spent.update(it.uid for it in spent)
         self._remove(spent)
         return bool(spent)

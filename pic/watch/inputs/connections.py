@@ -29,7 +29,8 @@ class Connections:
 
     def have_new_secret(self) -> bool:
         """Say whether the file of a key or password has changed since the last call."""
-        before, self._stamps = self._stamps, self._read_stamps()
+        before = self._stamps
+        self._stamps = self._read_stamps()
         return self._stamps != before
 
     def ping(self) -> bool:
@@ -44,7 +45,8 @@ class Connections:
             else:
                 if not has_asked and name in self.silent:
                     silent[name] = self.silent[name]
-        before, self.silent = self.silent, silent
+        before = self.silent
+        self.silent = silent
         return bool(before.keys() - silent.keys())
 
     def _read_stamps(self) -> list[tuple[int, ...]]:

@@ -169,7 +169,9 @@ class Follower:
         times: FollowerTimes,
     ) -> None:
         self.listing = self._served = listing
-        self._transport, self._store, self._times = transport, store, times
+        self._transport = transport
+        self._store = store
+        self._times = times
         self._problems = problems
         self.settings: Settings | None = None
         self._neighbours: dict[str, str] = {}
@@ -248,7 +250,8 @@ class Follower:
         # Without a version, a watch would start at any later state and miss changes.
         if not version:
             raise ClusterError(f"listing {self.listing} gave no resource version")
-        self._version, self._served = version, served
+        self._version = version
+        self._served = served
         return objects
 
     def _watch(self) -> None:
@@ -285,8 +288,10 @@ class Follower:
         is_silent = True
         for line in stream:
             self._apply(mapping(line, "the event"))
-            self._failures, is_silent = 0, False
-        self._failures, self._silent_watches = 0, self._silent_watches + 1 if is_silent else 0
+            self._failures = 0
+            is_silent = False
+        self._failures = 0
+        self._silent_watches = self._silent_watches + 1 if is_silent else 0
         if self._silent_watches:
             # A proxy may end every watch at once. Without a pause that would be a busy loop.
             self._stopping.wait(self._times.pause(self._silent_watches))

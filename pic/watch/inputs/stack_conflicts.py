@@ -68,7 +68,8 @@ class StackConflicts:
         buckets = {digit: self._of_others(config_maps, digit) for digit in ordered}
         if (hosts, buckets) != (self.hosts, self._buckets):
             self._checks = 0
-        self.hosts, self._buckets = hosts, buckets
+        self.hosts = hosts
+        self._buckets = buckets
 
     def check(self) -> bool:
         """Say whether a host may have become free, by one request."""

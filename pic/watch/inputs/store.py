@@ -95,7 +95,8 @@ class ObjectStore:
     def __init__(
         self, listings: Iterable[Listing], clock: Callable[[], float], wake: Callable[[], None]
     ) -> None:
-        self._clock, self._wake = clock, wake
+        self._clock = clock
+        self._wake = wake
         self._lock = threading.Lock()
         self._objects: dict[Listing, Objects] = {listing: {} for listing in listings}
         self._synced = dict.fromkeys(self._objects, False)
@@ -156,12 +157,14 @@ class ObjectStore:
     def take_updates(self) -> Updates:
         """Return what has changed since the last call."""
         with self._lock:
-            first, self._first_change = self._first_change, None
+            first = self._first_change
+            self._first_change = None
             synced: dict[str, bool] = {}
             # A kind has a collection for each namespace, if the settings name namespaces.
             for listing, is_synced in self._synced.items():
                 synced[listing.kind.name] = synced.get(listing.kind.name, True) and is_synced
-            weight, self._weight = self._weight, 0.0
+            weight = self._weight
+            self._weight = 0.0
             return Updates(first, self._last_change, self._contact_at, synced, weight)
 
     @property

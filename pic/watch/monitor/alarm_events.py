@@ -19,9 +19,12 @@ from pic.watch.schedule import NEVER
 
 REASONS = {Risk.NOT_IN_FORCE: "ProtectionNotInForce", Risk.UNVERIFIED: "ProtectionUnverified"}
 # By default, the API server drops an Event after an hour.
-REPEAT_SECONDS, RETRY_SECONDS = 45 * 60.0, 300.0
+REPEAT_SECONDS = 45 * 60.0
+RETRY_SECONDS = 300.0
 # The loop that renews the Lease waits for a round, so a round is short and a pause follows it.
-EVENTS_A_ROUND, ROUND_SECONDS, PAUSE_SECONDS = 20, 1.0, 2.0
+EVENTS_A_ROUND = 20
+ROUND_SECONDS = 1.0
+PAUSE_SECONDS = 2.0
 TIMEOUTS = Timeouts(connect=2.0, read=2.0, retries=0)
 
 # The source, the host, the risk and the message. So a further cause gets an Event at once.

@@ -44,7 +44,8 @@ class Alarms:
                 self._waiting[host] = finding
             else:
                 self._raise(host, finding)
-        self._tried, self._is_answering = {}, findings.answered
+        self._tried = {}
+        self._is_answering = findings.answered
         if findings.answered:
             self._last_answer = findings
 

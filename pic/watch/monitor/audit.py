@@ -85,11 +85,13 @@ class Audit:
         self, audited: AuditComparison, faulty: Collection[str], protecting: RunContext | None
     ) -> None:
         """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
-        planned, observed = audited.planned, audited.observed.snapshot.published
+        planned = audited.planned
+        observed = audited.observed.snapshot.published
         self.published = planned.snapshot.published
         if self.published is None or observed is None:
             # What was read stays: a Pangolin that is down has not mended any host.
-            self._questions, self.recent = {}, {}
+            self._questions = {}
+            self.recent = {}
             self._end_turn()
             return
         to_run = protecting if protecting and not protecting.lacks_hosts else planned
@@ -98,8 +100,10 @@ class Audit:
         )
         self._questions = {it.row.id: it for it in whole}
         self._rotation.follow(self._questions)
-        self.readings, self.doubted = dict(observed.readings), audited.doubted
-        self._faulty, self._changing = faulty, planned.changes.names
+        self.readings = dict(observed.readings)
+        self.doubted = audited.doubted
+        self._faulty = faulty
+        self._changing = planned.changes.names
         self._unsettled = _unsettled(planned, (it.row.host for it in whole))
 
         self._keep_recent(to_run.snapshot.published or self.published)
@@ -167,7 +171,8 @@ class Audit:
 
     def _end_turn(self) -> None:
         self._rotation.queue.clear()
-        self._reader, self.is_late = None, False
+        self._reader = None
+        self.is_late = False
 
     def _is_whole(self, resource: ResourceId) -> bool:
         reading = self.readings.get(resource)
@@ -176,7 +181,8 @@ class Audit:
 
 def _unsettled(planned: RunContext, hosts: Iterable[str]) -> set[str]:
     """Return the hosts that the next run may write to."""
-    plan, memory = planned.plan, planned.memory
+    plan = planned.plan
+    memory = planned.memory
     unsettled = {*planned.changes.names, *(it.host for it in plan.held)}
     unsettled.update(it.host for it in plan.resources if it.held)
     unsettled.update(it for it in hosts if not memory.is_confirmed(it))

@@ -81,7 +81,8 @@ def of(context: RunContext) -> Findings:
         return Findings(waiting, changing=frozenset(waiting), answered=False, invalid_values=values)
     lives = list(Inventory(context.snapshot.live, context.memory).ours)
     rows = published_status.report(context).rows
-    remembered, existing = _remembered(lives), context.snapshot.sources_by_key()
+    remembered = _remembered(lives)
+    existing = context.snapshot.sources_by_key()
     owners = {it.host: it.sources for it in lives}
     owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
     risks = {}

@@ -9,7 +9,8 @@ from pic.model.resource_id import ResourceId
 # So many hosts with a fault or a change may jump the queue. More would keep the others waiting.
 MOST_URGENT = 5
 # In place of the number of a turn. Both come before every host that was read.
-_NEVER_ASKED, _ASK_AGAIN = -1, 0
+_NEVER_ASKED = -1
+_ASK_AGAIN = 0
 
 
 @dataclass
@@ -45,7 +46,8 @@ class Rotation:
         """Return the next batch. It counts as asked, and as suspect until it is `answered`."""
         if not self._suspects.isdisjoint(self.queue[:size]):
             size = 1
-        batch, self.queue = self.queue[:size], self.queue[size:]
+        batch = self.queue[:size]
+        self.queue = self.queue[size:]
         self._asked_in.update(dict.fromkeys(batch, self._turn))
         self._suspects.update(batch)
         return batch

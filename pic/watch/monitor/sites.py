@@ -12,12 +12,14 @@ from pic.run import plan_steps
 from pic.run.run_context import RunContext
 
 # Tenants choose the names of missing sites, and each name becomes a series of a metric.
-MOST_MISSING, LONGEST_NAME = 20, 80
+MOST_MISSING = 20
+LONGEST_NAME = 80
 
 
 def used(context: RunContext) -> frozenset[str]:
     """Return the sites of the hosts by `Site.reference`, and deleted ones as sources name them."""
-    published, plan = context.snapshot.published, context.plan
+    published = context.snapshot.published
+    plan = context.plan
     if published is None:
         return frozenset()
     tunnels = (it.spec.tunnel for it in plan.resources)

@@ -43,7 +43,8 @@ class ChildProcess:
         *,
         stdin: int | IO[bytes] = subprocess.DEVNULL,
     ) -> None:
-        self._log, self._wake = log, wake
+        self._log = log
+        self._wake = wake
         self._process = subprocess.Popen(
             # The supervisor needs no packages, so Python starts without them.
             [sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()), *command],

@@ -13,7 +13,8 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
 from pic.run.plan_log import LogLine
 
-RATE_LIMITED, INVALID = "rateLimited", "invalid"
+RATE_LIMITED = "rateLimited"
+INVALID = "invalid"
 
 
 @frozen

@@ -86,7 +86,8 @@ class Runs:
         if run and not run.interrupted:
             self.log(logs.WARN, f"stopping the run: {reason}")
             run.process.interrupt()
-            run.deadline, run.interrupted = now + self.limits.grace, True
+            run.deadline = now + self.limits.grace
+            run.interrupted = True
 
     def check(self, now: float) -> tuple[RunReport | None, float]:
         """Return the report if the run has ended, and when to check again otherwise."""

@@ -47,7 +47,9 @@ class Health:
         clock: Callable[[], float] = time.monotonic,
         wall: Callable[[], float] = time.time,
     ) -> None:
-        self._max_ages, self._clock, self._wall = max_ages, clock, wall
+        self._max_ages = max_ages
+        self._clock = clock
+        self._wall = wall
         self._targets = tuple(sorted(str(target) for target in targets))
         self._lock = threading.Lock()
         now = clock()
@@ -82,7 +84,9 @@ class Health:
         with self._lock:
             # What a watcher has found before it lost the Lease says nothing about today.
             if yes and not self._state.leading:
-                self._state.failing, self._state.unread, self._state.silent = None, {}, {}
+                self._state.failing = None
+                self._state.unread = {}
+                self._state.silent = {}
             elif not yes:
                 self._state.oldest_change_at = None
                 self._values = replace(
@@ -95,7 +99,8 @@ class Health:
                     removals_refused=0,
                     last_success=None,
                 )
-            self._state.leading, self._state.obstacle = yes, obstacle
+            self._state.leading = yes
+            self._state.obstacle = obstacle
             self._values.leader = yes
 
     def leader_seen(self, *, is_live: bool) -> None:
@@ -134,9 +139,11 @@ class Health:
         outcome = metrics.run_outcome(report.get("exitCode"), report.get("changed"))
         failing = faults.of_run(report, self._targets)
         with self._lock:
-            started_at, self._state.run_started_at = self._state.run_started_at, None
+            started_at = self._state.run_started_at
+            self._state.run_started_at = None
             self._state.checked_at = now
-            self._state.failing, self._state.is_refused = failing, faults.is_refusal(report)
+            self._state.failing = failing
+            self._state.is_refused = faults.is_refusal(report)
             values = self._values
             # A new map, since a scrape may be reading the old one.
             values.runs = {**values.runs, outcome: values.runs.get(outcome, 0) + 1}

@@ -22,7 +22,8 @@ PLAIN_TEXT = "text/plain; charset=utf-8"
 # More than enough: the kubelet and Prometheus use one each.
 MAX_CONNECTIONS = 16
 # How long a connection may last, and how soon the server notices that it has to stop.
-CLIENT_SECONDS, POLL_SECONDS = 5.0, 0.1
+CLIENT_SECONDS = 5.0
+POLL_SECONDS = 0.1
 ALLOWED_METHODS = ("GET", "HEAD")
 
 
@@ -80,7 +81,8 @@ class _Server(ThreadingHTTPServer):
         self._is_dual = not address[0] and socket.has_dualstack_ipv6()
         is_ipv6 = self._is_dual or ":" in address[0]
         self.address_family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
-        self.pages, self.seconds = pages, seconds
+        self.pages = pages
+        self.seconds = seconds
         self._lock = threading.Lock()
         self._connections: dict[socket.socket, float] = {}
         super().__init__(address, _Handler)

@@ -83,7 +83,8 @@ class PageMaker:
         started.wait()
 
     def _make(self, started: threading.Event) -> None:
-        self._exit_code, self._made_at = 1, self.clock()
+        self._exit_code = 1
+        self._made_at = self.clock()
         half = self.folder / "half.html"
         half.unlink(missing_ok=True)
         try:
@@ -99,7 +100,8 @@ class PageMaker:
             # A reader of the page before keeps its file.
             half.replace(self._page)
         with self._lock:
-            self._exit_code, self._made_at = code, self.clock()
+            self._exit_code = code
+            self._made_at = self.clock()
 
     @property
     def _page(self) -> Path:
@@ -108,7 +110,8 @@ class PageMaker:
     def close(self) -> None:
         """End the process that makes a page."""
         with self._lock:
-            maker, child = self._maker, self._child
+            maker = self._maker
+            child = self._child
         if maker and child:
             child.terminate()
             maker.join()

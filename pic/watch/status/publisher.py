@@ -51,21 +51,26 @@ class Publisher:
         if verdict.in_sync and self._error:
             self.run_ended("")
         if seen != self._seen:
-            self._seen, self._retry, self._due_at = seen, FIRST_RETRY, -NEVER
+            self._seen = seen
+            self._retry = FIRST_RETRY
+            self._due_at = -NEVER
         elif is_resync:
             self._due_at = -NEVER
 
     def run_ended(self, error: str, digest: str = "") -> None:
         """Take in the end of a run, with its error and the digest that would approve it."""
         self._digest = digest
-        self._error, self._retry, self._due_at = error[:_LONGEST_ERROR], FIRST_RETRY, -NEVER
+        self._error = error[:_LONGEST_ERROR]
+        self._retry = FIRST_RETRY
+        self._due_at = -NEVER
 
     def check(self, now: float) -> float:
         """Start the process if that is due, and return when to check again."""
         if self._child and self._child.exit_code is not None:
             if self._child.wait():
                 # The resync bounds the wait.
-                self._due_at, self._retry = min(self._due_at, now + self._retry), 2 * self._retry
+                self._due_at = min(self._due_at, now + self._retry)
+                self._retry = 2 * self._retry
             self._child = None
         if self._child is None and now >= self._due_at:
             environment = {
@@ -88,4 +93,5 @@ class Publisher:
         """End the process, if there is one. The status is then still due."""
         if self._child:
             self._child.terminate()
-            self._child, self._due_at = None, -NEVER
+            self._child = None
+            self._due_at = -NEVER

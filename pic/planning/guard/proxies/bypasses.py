@@ -39,7 +39,8 @@ def change(
     """
     # `passed` gives the address of a proxy, and the logins and other filters that visitors pass
     # there. `before` has those for the old proxy, and `after` for the new one.
-    before, virtual_host = host.entry.proxy, virtual_hosts.at(planned)
+    before = host.entry.proxy
+    virtual_host = virtual_hosts.at(planned)
     if host.live and (live_virtual_host := virtual_hosts.at(host.live)):
         if virtual_host is None or virtual_host.proxy.address != live_virtual_host.proxy.address:
             # The host leaves its proxy, and the register may lack a login that it had there. So add

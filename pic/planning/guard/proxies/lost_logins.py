@@ -85,7 +85,8 @@ class ProxyLogins:
         It keeps the marks of an absent route. `is_lost` says that nobody has approved a loss yet,
         and then it keeps what was lost too.
         """
-        names, earlier = {*entry.logins, *self.names}, set(self.before.protected) - self.marks
+        names = {*entry.logins, *self.names}
+        earlier = set(self.before.protected) - self.marks
         if self.is_undecided or (is_lost and self.opened):
             names.update(self.before.logins)
         else:

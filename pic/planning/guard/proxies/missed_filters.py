@@ -22,7 +22,8 @@ from pic.settings.kinds import MIDDLEWARE, TRAEFIK_SERVICE
 # can read it, it may turn out to be harmless.
 _UNREAD = "unread"
 # An object may have thousands of paths and filters, and the register has little room.
-_MOST_FILTERS, _MOST_MARKS = 10, 20
+_MOST_FILTERS = 10
+_MOST_MARKS = 20
 
 FilterId = tuple[str, str]  # the name and the kind, since one policy may have several kinds
 
@@ -60,8 +61,10 @@ class FilterHistory:
         policy: AccessPolicy,
         unlisted: Collection[str],
     ) -> None:
-        self._routes, self._before = routes, before
-        self._policy, self._unlisted = policy, unlisted
+        self._routes = routes
+        self._before = before
+        self._policy = policy
+        self._unlisted = unlisted
         self._covered: dict[FilterId, set[ProxyRoute]] = {}
         for route, filters in routes.filters.items():
             # An address list with a `doubt` is one that this proxy probably does not apply.
@@ -120,7 +123,8 @@ class FilterHistory:
 
     def _left_by(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a remembered filter has left, with nothing in its place."""
-        marks, covered = self._remembered[filter_id], self._covered.get(filter_id, set())
+        marks = self._remembered[filter_id]
+        covered = self._covered.get(filter_id, set())
         replaced = {it for it in self._routes.left(marks, covered) if self._has_successor(it)}
         return self._routes.left(marks, covered | replaced)
 
@@ -174,7 +178,8 @@ def may_replace_login(found: RouteFilter, before: ProxyEntry) -> bool:
 
 def _id_of(found: RouteFilter) -> FilterId:
     """Return the name and the kind by which the register knows a filter."""
-    name, kind = found.filter.name, found.filter.kind
+    name = found.filter.name
+    kind = found.filter.kind
     if found.filter.is_unread and _object_kind(name) in (MIDDLEWARE, TRAEFIK_SERVICE):
         return name, _UNREAD
     # Whether an annotation is unlisted or unknown depends on `pic:foreignProtection`.

@@ -140,7 +140,8 @@ def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
 
 def _options(route: ProxyRoute) -> IngressOptions:
     """Return what pic's annotations on a route ask for. It inherits `enabled` from its Gateway."""
-    written, enabled = dict(route.annotations), f"{PREFIX}enabled"
+    written = dict(route.annotations)
+    enabled = f"{PREFIX}enabled"
     if route.listener and enabled in route.listener.gateway.source.annotations:
         written.setdefault(enabled, route.listener.gateway.source.annotations[enabled])
     return annotations.read(written, route.source.labels if route.source else {})

@@ -47,7 +47,9 @@ class SharedHostGuard:
     def __init__(
         self, request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
     ) -> None:
-        self._request, self._hosts, self._notices = request, hosts, notices
+        self._request = request
+        self._hosts = hosts
+        self._notices = notices
         self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
         self._opt_ins = opt_ins.OptIns(request)
         self._sources_by_host = desired.behind_proxy
@@ -167,7 +169,8 @@ class SharedHostGuard:
         entry = self._request.memory.last_entry(resource.host)
         policy = self._policy(self._hosts.planned.get(resource.host, resource))
         before = entry.proxy if entry else None
-        unlisted, owners = self._opt_ins.unlisted, self._owners(resource)
+        unlisted = self._opt_ins.unlisted
+        owners = self._owners(resource)
         return lost_logins.compared(virtual_host, before, policy, unlisted, owners)
 
     def _unapproved_as_new(
@@ -178,7 +181,8 @@ class SharedHostGuard:
         With `doubts_kinds`, that includes the kinds that pic may not list, such as Middlewares,
         since they may hide routes or filters.
         """
-        approved, kinds = self._approved(resource), self._opt_ins.unlisted
+        approved = self._approved(resource)
+        kinds = self._opt_ins.unlisted
         unapproved = self._unapproved(resource, virtual_host, approved, is_new=True)
         token = "+".join(("unlisted", *kinds))
         if not (doubts_kinds and kinds) or token in approved:
@@ -235,10 +239,12 @@ class SharedHostGuard:
         `approved` has the tokens of what is approved already. The owner's further routes need no
         approval, unless the host `is_new` and they have more paths than its sources.
         """
-        entry, policy = self._entry(resource), self._policy(resource)
+        entry = self._entry(resource)
+        policy = self._policy(resource)
         # This is what pic saw at the proxy in the last run, including the sources of that time.
         before = entry.proxy if entry else None
-        owners, sources = self._owners(resource), set(self._sources(resource))
+        owners = self._owners(resource)
+        sources = set(self._sources(resource))
         # A former source has withdrawn its opt-in.
         on_their_own = set(before.sources if before else ())
         if is_new:
@@ -265,7 +271,8 @@ class SharedHostGuard:
         held_for_sharing = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
-            approved, planned = self._approved(resource), self._hosts.planned.get(host)
+            approved = self._approved(resource)
+            planned = self._hosts.planned.get(host)
             # The entries differ while a move is held. The old owners then still have the host, so
             # what was approved for the new owners does not count.
             if planned and self._entry(planned) is self._entry(resource):
@@ -278,7 +285,8 @@ class SharedHostGuard:
                 builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
         # A withheld host that is not published gets an entry too, which must forget nothing.
         for host in builder.withheld.keys() - builder.resources.keys():
-            withheld, last = builder.withheld[host], self._request.memory.last_entry(host)
+            withheld = builder.withheld[host]
+            last = self._request.memory.last_entry(host)
             shared = tuple(sorted(self._approved(withheld.resource) | tokens[host]))
             resource = replace(withheld.resource, shared=shared, proxy=last.proxy if last else None)
             builder.withheld[host] = replace(withheld, resource=resource)
@@ -342,7 +350,8 @@ class SharedHostGuard:
         and the routes that have claimed the host (`sources`). A route is stored as a short hash,
         its *mark*.
         """
-        virtual_host, entry = unapproved.virtual_host, self._entry(resource)
+        virtual_host = unapproved.virtual_host
+        entry = self._entry(resource)
         before = entry.proxy if entry else None
         # A new route with an unapproved filter must still count as new in the next run.
         waiting = {it.route.about for it in unapproved.on_new_routes}
@@ -375,11 +384,13 @@ class SharedHostGuard:
         Nothing happens if the target cannot block a host. `is_reported` says that a held change
         already reports the unknown filter, so that no second notice is needed.
         """
-        virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
+        virtual_host = unapproved.virtual_host
+        host = unapproved.virtual_host.host
         resource = builder.resources[host]
         if not self._can_block:
             return
-        policy, about = self._policy(resource), self._about(resource)
+        policy = self._policy(resource)
+        about = self._about(resource)
         if lists := virtual_host.bypassed(policy):
             self._notices.put(exposure.list_notice(virtual_host, lists, about, "is blocked"))
             builder.resources[host] = exposure.blocked(resource)
@@ -409,10 +420,12 @@ class SharedHostGuard:
         offers = ProxyOffers(self.offers, digests)
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
-            host, about = resource.host, self._about(resource)
+            host = resource.host
+            about = self._about(resource)
             loss = offer = offers.of(host, Verdict.WEAKENED)
             if self._only_stays(host, virtual_host) and (kept := self._hosts.live(host)):
-                policy, logins = self._policy(resource), self._logins(resource, virtual_host)
+                policy = self._policy(resource)
+                logins = self._logins(resource, virtual_host)
                 self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
                 loss = logins.change(kept) if logins.lost else None
             if loss:

@@ -67,7 +67,8 @@ class _ControllerIngresses:
     """Rewrites the Ingresses of a controller, so that its Service is their only backend."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings, notices: NoticeLog) -> None:
-        self._settings, self._schema = settings, snapshot.schema
+        self._settings = settings
+        self._schema = snapshot.schema
         self._notices = notices
         self._services = ControllerServices(snapshot, settings)
         self._middlewares = Middlewares(snapshot.middlewares)
@@ -157,7 +158,8 @@ class _ControllerIngresses:
         The result names a Traefik Middleware, an annotation or `spec.tls`. `product` is the kind of
         controller, such as Traefik. It is empty if pic cannot tell, and then all three count.
         """
-        product, causes = self._classes.of_ingress(controller.class_name).name, []
+        product = self._classes.of_ingress(controller.class_name).name
+        causes = []
         if product in ("", TRAEFIK):
             middleware_names = of_traefik(ingress.annotations, "router.middlewares")
             causes += self._middlewares.redirecting(middleware_names)

@@ -58,7 +58,8 @@ class ControllerServices:
 
     def _add(self, controller: ControllerEntry) -> None:
         """Record the Service, scheme and address of one controller, or why it is unreachable."""
-        class_name, backend = controller.class_name, controller.backend
+        class_name = controller.class_name
+        backend = controller.backend
         service = self._services.get((backend.namespace, backend.service))
         ports = service.ports if service else ()
         # The port speaks HTTPS if its number or one of its names says so, as 443 does.
@@ -92,8 +93,10 @@ class ControllerServices:
 
     def _unreachable(self, controller: ControllerEntry, problem: Problem) -> Problem:
         """Return the problem of a controller whose Service pic cannot resolve, with a remedy."""
-        namespace, read_namespaces = controller.backend.namespace, self._settings.namespaces
-        why, remedy = problem.message, f"Correct its service in {wording.setting('controllers')}"
+        namespace = controller.backend.namespace
+        read_namespaces = self._settings.namespaces
+        why = problem.message
+        remedy = f"Correct its service in {wording.setting('controllers')}"
         if read_namespaces and namespace not in read_namespaces:
             why = (
                 f"{wording.setting('namespaces')} leaves out {namespace}, so pic cannot look up the"

@@ -149,7 +149,8 @@ class Parents:
             namespace: Its namespace.
             hostnames: Its normalised hostnames; one empty hostname if it has none.
         """
-        attached, excluded = list[Attachment](), list[Exclusion]()
+        attached = list[Attachment]()
+        excluded = list[Exclusion]()
         for parent in route.parents:
             listeners, refusals = self._attached_listeners(parent, namespace)
             excluded += refusals
@@ -325,7 +326,8 @@ def _attached_listener(
         if listener.trouble:
             title = parent.source.about.title
             reasons.append(f"listener {listener.name} of {title} has {listener.trouble}")
-    hostname, trouble = names.normalised(listener.hostname), next(iter(reasons), "")
+    hostname = names.normalised(listener.hostname)
+    trouble = next(iter(reasons), "")
     return AttachedListener(
         gateway, settings, listener, hostname, checks_status, trouble, parent.source
     )

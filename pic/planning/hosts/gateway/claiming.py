@@ -109,12 +109,14 @@ def _with_inherited_rules(
     A route that only adds denials inherits its Gateway's list behind them. But no `allow` of that
     list may skip a login that the route has asked for by itself.
     """
-    own, inherited = route.access.rules, gateway.access.rules
+    own = route.access.rules
+    inherited = gateway.access.rules
     if not inherited:
         return own
     if has_only_denials(inherited):
         return tuple(dict.fromkeys((*inherited, *(own or ()))))
-    route_login, gateway_login = _login(route), _login(gateway)
+    route_login = _login(route)
+    gateway_login = _login(gateway)
     has_own_login = route_login.has_login and route_login != gateway_login
     skips_login = has_own_login and any(it.action == ALLOW for it in inherited)
     if own and has_only_denials(own) and not skips_login:
@@ -143,7 +145,8 @@ def with_gateway_protections(
     if ignoring or foreign_annotations.is_decided(options, route.annotations):
         return options
     # A `Misplaced` names one protection for a warning, and `on` is the object that has it.
-    filters, bypassed = list(route.filters), set[Misplaced]()
+    filters = list(route.filters)
+    bypassed = set[Misplaced]()
     for listener in listeners:
         for parent in (listener.gateway.source, listener.parent):
             # `section` is the listener to which a filter applies, or empty for all listeners.
@@ -185,12 +188,11 @@ class RouteClaims:
     """Finds the claims of all routes of a snapshot."""
 
     def __init__(self, snapshot: Snapshot, reader: ClaimReader) -> None:
-        self._snapshot, self._reader = snapshot, reader
-        self._settings, self._inventory, self._notices = (
-            reader.settings,
-            reader.inventory,
-            reader.notices,
-        )
+        self._snapshot = snapshot
+        self._reader = reader
+        self._settings = reader.settings
+        self._inventory = reader.inventory
+        self._notices = reader.notices
         self._parents = Parents(
             snapshot.gateways,
             snapshot.namespaces or (),
@@ -353,14 +355,16 @@ class RouteClaims:
         has the route's header filters, the Gateway's protections that would be lost, and an error
         for each host that cannot be exposed.
         """
-        gateway, gateway_settings = listener.gateway.source, listener.entry
+        gateway = listener.gateway.source
+        gateway_settings = listener.entry
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
             route.source,
             annotations=self._annotations(route.source, listener),
             rules=tuple(Rule(host, paths) for host in by_host),
         )
-        (source, options, inherited), errors = self._inheriting(source, gateway.key), {}
+        (source, options, inherited) = self._inheriting(source, gateway.key)
+        errors = {}
         if gateway_settings.target is GatewayTarget.ROUTES:
             errors = dict(self._host_errors(route, by_host))
             options = direct.options(options, route.spec, gateway_settings, self._snapshot.schema)
@@ -557,7 +561,8 @@ class RouteClaims:
         owns the host under another name. For a host behind a Gateway, the route is a copy that
         names that Gateway. `exclusions` says why no listener takes `detached_hostnames`.
         """
-        source, inventory = route.source, self._inventory
+        source = route.source
+        inventory = self._inventory
         # Wildcards count only if a parent refuses the whole route. If just a listener's hostname
         # has changed, the hosts change with it.
         is_refused_by_parent = not all(it.by_hostname for it in exclusions)

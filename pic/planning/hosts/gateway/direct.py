@@ -112,7 +112,9 @@ def options(
     Only the Integration API (`schema.access`) can set headers. The result has warnings about
     variables in headers, and about fields that Pangolin ignores.
     """
-    result, first_rule, problems = annotated, route.rules[0], list(annotated.problems)
+    result = annotated
+    first_rule = route.rules[0]
+    problems = list(annotated.problems)
     if gateway_settings.scheme and not result.scheme:
         result = replace(result, scheme=gateway_settings.scheme.value)
     # Pangolin sets headers for a whole host, so the first rule's headers (`for_host`) stand for

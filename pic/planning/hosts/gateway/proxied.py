@@ -67,10 +67,13 @@ class GatewayBackends:
         warning if the port or scheme in the settings does not fit the route's `listeners`.
         """
         listener = min(listeners, key=self._preference)
-        gateway, candidates = listener.gateway.source, self._candidates(listener, listeners)
-        backend, scheme = None, ""
+        gateway = listener.gateway.source
+        candidates = self._candidates(listener, listeners)
+        backend = None
+        scheme = ""
         if len(candidates) == 1:
-            backend, scheme = candidates[0].backend, _scheme(candidates[0], listener)
+            backend = candidates[0].backend
+            scheme = _scheme(candidates[0], listener)
         proxy_service = ProxyService(
             gateway.about.title,
             "Gateway",
@@ -228,7 +231,8 @@ def _mismatch(listener: AttachedListener, gateway_port: _GatewayPort, scheme: st
     `listener` admits the route, while `reached` is the listener behind the port, if pic knows it.
     `misses_route` means that the port leads to no listener that admits the route.
     """
-    title, reached = listener.gateway.source.about.title, gateway_port.listener
+    title = listener.gateway.source.about.title
+    reached = gateway_port.listener
     if gateway_port.misses_route and reached:
         return (
             f"service {listener.entry.service} in {wording.setting('gateways')} leads to listener"

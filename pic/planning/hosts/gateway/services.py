@@ -10,7 +10,8 @@ from pic.model.ingress import Gateway, Listener, Service, ServicePort
 from pic.model.names import ASSUMED_SERVICE
 from pic.model.plan import Snapshot
 
-_APP_NAME_LABEL, _APP_INSTANCE_LABEL = "app.kubernetes.io/name", "app.kubernetes.io/instance"
+_APP_NAME_LABEL = "app.kubernetes.io/name"
+_APP_INSTANCE_LABEL = "app.kubernetes.io/instance"
 _ENVOY_GATEWAY_LABEL = "gateway.envoyproxy.io/owning-gateway-name"
 _ENVOY_NAMESPACE_LABEL = "gateway.envoyproxy.io/owning-gateway-namespace"
 _ENVOY_CLASS_LABEL = "gateway.envoyproxy.io/owning-gatewayclass"
@@ -142,7 +143,8 @@ class GatewayServices:
 
     def _is_labelled(self, service: Service, gateway: Gateway) -> bool:
         """Say whether Envoy Gateway, Cilium or Traefik has labelled a Service for a Gateway."""
-        metadata, labels = gateway.source, service.labels
+        metadata = gateway.source
+        labels = service.labels
         if _ENVOY_GATEWAY_LABEL in labels:
             return not _is_of_another_gateway(service, gateway)
         if _ENVOY_CLASS_LABEL in labels:  # with mergeGateways

@@ -43,7 +43,8 @@ def with_tenants(
         # inherit nothing from the old owners.
         claimed = replace(claimed, live=None)
     elif entry and entry.owners:
-        guests, approved_owners = asking.difference(entry.owners), {}
+        guests = asking.difference(entry.owners)
+        approved_owners = {}
         claiming = {it.ingress.namespace for it in claimed.claims}
         read = memory.limits.settings.namespaces
         # An owner also stays while it is detached, or while `pic:namespaces` hides it from pic.
@@ -109,10 +110,12 @@ def _at_one_proxy(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> Cl
     proxy. It is the oldest claim, but claims from `owner_namespaces` go first, and wildcard routes
     last. Claims from `owner_namespaces` are never refused.
     """
-    claims, host = claimed.claims, claimed.host
+    claims = claimed.claims
+    host = claimed.host
     leading = min(claims, key=lambda it: (not it.is_of(owner_namespaces), it.by_wildcard))
     # `ingress.owner` is the route's Gateway, or the source itself if it goes through none.
-    gateway, services = leading.ingress.owner.about, _services(leading)
+    gateway = leading.ingress.owner.about
+    services = _services(leading)
     staying_namespaces = set(owner_namespaces)
     for claim in claims:
         if claim.ingress.owner.about == gateway or services & _services(claim):
@@ -149,7 +152,8 @@ def _approved_owners(
     notices: NoticeLog,
 ) -> dict[str, str]:
     """Return the digest of each guest that is approved as an owner, and warn the other guests."""
-    host, approved_owners = claimed.host, {}
+    host = claimed.host
+    approved_owners = {}
     for guest in sorted(guests):
         claims = [it for it in claimed.claims if it.ingress.namespace == guest]
         digest = _digest(claims, entry, memory)

@@ -41,7 +41,9 @@ class RouteAssignment:
     """Assigns the routes of a snapshot to proxies, by class, controller and address."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings, proxies: ProxyIndex) -> None:
-        self._settings, self._proxies, self._classes = settings, proxies, Classes(snapshot)
+        self._settings = settings
+        self._proxies = proxies
+        self._classes = Classes(snapshot)
         self._gateway_addresses = {it.source.about: it.addresses for it in snapshot.gateways}
         self._class_addresses: dict[str, set[str]] = defaultdict(set)
         # Collect the load balancer addresses of each ingress class from the status of its
@@ -74,10 +76,8 @@ class RouteAssignment:
             return ServedBy.THIS_PROXY
         if self._has_another_proxy(route, proxy):
             return ServedBy.ANOTHER_PROXY
-        route_addresses, proxy_addresses = (
-            self._route_addresses(route),
-            self._proxy_addresses(proxy),
-        )
+        route_addresses = self._route_addresses(route)
+        proxy_addresses = self._proxy_addresses(proxy)
         if (
             not route_addresses
             or not proxy_addresses
@@ -179,7 +179,8 @@ def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
 def why_not_at_port(route: ProxyRoute, proxy: Proxy) -> str:
     """Return why a proxy does not seem to serve a route on the tunnel's port; else empty."""
     # The name of the program is empty if pic does not know it, and then it may be any.
-    program, is_https = route.software.name, proxy.scheme == "https"
+    program = route.software.name
+    is_https = proxy.scheme == "https"
     if program in ("", TRAEFIK):
         if _lacks_entry_point(route.entry_points, proxy):
             return f"router.entrypoints names only {', '.join(sorted(route.entry_points))}"

@@ -32,7 +32,8 @@ class ProxyExposure:
     """Checks each planned host whose backend is a proxy."""
 
     def __init__(self, request: PlanRequest, log: NoticeLog) -> None:
-        self._snapshot, self._log = request.snapshot, log
+        self._snapshot = request.snapshot
+        self._log = log
         self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
 
     def checked(self, merged: MergedHost) -> MergedHost:
@@ -42,11 +43,13 @@ class ProxyExposure:
         case a live host is blocked, and any other host is refused. A plan from files alone also
         refuses a new host with an unknown filter. A host without a proxy is returned as it is.
         """
-        claimed, resource = merged.claimed, merged.resource
+        claimed = merged.claimed
+        resource = merged.resource
         if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
             return merged
         merged = replace(merged, is_behind_proxy=True)
-        live, policy = claimed.live, effective_access.after(resource, claimed.live)
+        live = claimed.live
+        policy = effective_access.after(resource, claimed.live)
         sources = [it.ingress.about for it in claimed.claims]
         is_new = not (live and self._virtual_hosts.at(live))
         self._log.put(*_route_notices(virtual_host, sources, is_new=is_new))
@@ -134,7 +137,9 @@ def _route_notices(
     *outage* is a reason why the proxy may not serve a source to the tunnel. There is also a warning
     if every route is *bare*, which means that it has no backend Service.
     """
-    host, proxy, own = virtual_host.host, virtual_host.proxy, set(sources)
+    host = virtual_host.host
+    proxy = virtual_host.proxy
+    own = set(sources)
     if others := [it.shown for it in virtual_host.served if it.about not in own]:
         message = f"the {proxy.noun} also serves {', '.join(others)} at {host}"
         # The plan that opens those paths must show them.
@@ -179,7 +184,8 @@ def filter_notices(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) 
         refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{it}, which must admit the address of the tunnel's pod"
         if it.filter.detail == CERTIFICATE:
-            message, refuses_pods = f"{it}. {_NO_CERTIFICATES}", True
+            message = f"{it}. {_NO_CERTIFICATES}"
+            refuses_pods = True
         elif refuses_pods:
             message = (
                 f"{it}, which has no usual range of pods. The {virtual_host.proxy.noun} will"

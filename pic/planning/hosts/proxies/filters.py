@@ -116,7 +116,8 @@ class Filters:
 
     def _with_nested(self, rule: ProxyRule) -> Iterator[ProxyRule]:
         """Yield a rule, and the rule of each TraefikService among its backends, at any depth."""
-        waiting, seen = [rule], set()
+        waiting = [rule]
+        seen = set()
         while waiting:
             rule = waiting.pop()
             yield rule

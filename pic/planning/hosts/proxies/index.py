@@ -71,7 +71,8 @@ class ProxyIndex:
     """
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
-        self._settings, self._classes = settings, Classes(snapshot)
+        self._settings = settings
+        self._classes = Classes(snapshot)
         self._controllers = ControllerServices(snapshot, settings)
         # Those with a parent are ListenerSets, which have no Service of their own.
         self._gateways = {it.source.about: it for it in snapshot.gateways if not it.parent}
@@ -158,7 +159,8 @@ class ProxyIndex:
         self, service: tuple[str, str], number: int
     ) -> tuple[frozenset[str], frozenset[str]]:
         """Return the names of one port of a Service, and the names of all its other ports."""
-        own, others = set[str](), set[str]()
+        own = set[str]()
+        others = set[str]()
         for port in self._ports.get(service, ()):
             named = {it for it in (port.name, port.target) if it and isinstance(it, str)}
             if port.port == number:

@@ -74,7 +74,8 @@ class Middlewares:
 
     def _with_chains(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
         """Return the listed Middlewares and all that they chain, by name. A missing one has []."""
-        waiting, found = list(listed), dict[str, list[Middleware]]()
+        waiting = list(listed)
+        found = dict[str, list[Middleware]]()
         while waiting:
             name = normalised(waiting.pop(0))
             if name not in found:

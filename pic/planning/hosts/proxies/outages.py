@@ -20,7 +20,8 @@ class Outages:
     """
 
     def __init__(self, snapshot: Snapshot, settings: Settings, filters: Filters) -> None:
-        self._filters, self._middlewares = filters, filters.middlewares
+        self._filters = filters
+        self._middlewares = filters.middlewares
         self._services = snapshot.services_by_key()
         # Manifest files may be only a part of what the cluster has.
         is_partial = bool(snapshot.files and snapshot.files.partial)

@@ -67,7 +67,8 @@ def with_proxy_backend(
     target is Pangolin's API (`schema.access`). The operator cannot set them, so there the host gets
     an error if the proxy speaks HTTPS.
     """
-    options, errors = replace(selected.options, scheme=proxy.scheme), {}
+    options = replace(selected.options, scheme=proxy.scheme)
+    errors = {}
     if schema.access:
         tls_name = host if proxy.scheme == "https" else None
         values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: tls_name})

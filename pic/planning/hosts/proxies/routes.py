@@ -224,7 +224,8 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
     An *alias* is a further hostname in an annotation, for which all rules of the Ingress apply.
     Each path gives one route. The default backend gives a route only for `EVERY_HOST`.
     """
-    class_name, annotations = selection.class_of(ingress), ingress.annotations
+    class_name = selection.class_of(ingress)
+    annotations = ingress.annotations
     software = classes.of_ingress(class_name)
     # This sends every path to the default backend. Each route below is a changed copy of it.
     template = ProxyRoute(
@@ -290,7 +291,8 @@ def _of_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute
     """
     # `partial` means that there may be Gateways that pic has not read.
     partial = any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
-    namespaces, files = snapshot.namespaces or (), snapshot.files
+    namespaces = snapshot.namespaces or ()
+    files = snapshot.files
     read_namespaces = {it.name for it in namespaces}
     with_selectors = Parents(
         snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files
@@ -328,7 +330,8 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
     `EVERY_HOST`.
     """
     for rule in route.rules:
-        term, filters = traefik_rules.parse(rule.expression), list(rule.filters)
+        term = traefik_rules.parse(rule.expression)
+        filters = list(rule.filters)
         if not traefik_rules.is_readable(term):
             filters.append(Filter(FilterKind.UNKNOWN, "a rule", "pic cannot parse"))
         if traefik_rules.checks_address(term):

@@ -9,7 +9,10 @@ from pic.planning.sources.foreign import foreign_annotations, peers
 from pic.planning.sources.foreign.table import Controller
 from pic.settings.kinds import GATEWAY_CLASS, INGRESS_CLASS
 
-TRAEFIK, NGINX, ENVOY, CILIUM = "traefik", "nginx", "envoy", "cilium"
+TRAEFIK = "traefik"
+NGINX = "nginx"
+ENVOY = "envoy"
+CILIUM = "cilium"
 INGRESS_ROUTE = "IngressRoute"
 # A part of the controller's name, and the name of the proxy in the tables. The first match counts.
 _BY_CONTROLLER = {

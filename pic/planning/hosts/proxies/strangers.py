@@ -40,7 +40,8 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
     """
     if (rule.action, rule.match) != (DENY, "path") or match.kind is MatchKind.EXPRESSION:
         return False
-    pattern, path = _segments(rule.value), _segments(match.path)
+    pattern = _segments(rule.value)
+    path = _segments(match.path)
     # Without a final `*`, the rule denies a single path.
     if pattern[-1:] != ["*"]:
         return match.kind is MatchKind.EXACT and pattern == path

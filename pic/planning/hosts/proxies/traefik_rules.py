@@ -12,7 +12,9 @@ from functools import lru_cache
 from pic.core.frozen import frozen
 from pic.model.proxies import ADDRESS_HEADER, MatchKind, PathMatch
 
-_AND, _OR, _NOT = "&&", "||", "!"
+_AND = "&&"
+_OR = "||"
+_NOT = "!"
 _UNREADABLE = "unreadable"
 _HOST_MATCHERS = ("host", "hostheader")
 _HEADER_MATCHERS = ("header", "headers", "headerregexp", "headersregexp")
@@ -234,7 +236,8 @@ def _may_match(expression: str, host: str) -> bool:
 
     # RE2 has the syntax of Go, and no expression of a tenant can make it slow.
     options = re2.Options()
-    options.log_errors, options.case_sensitive = False, False
+    options.log_errors = False
+    options.case_sensitive = False
     try:
         return re2.search(expression, host, options) is not None
     except (re2.error, UnicodeError):

@@ -127,7 +127,8 @@ class RouteFilter:
         return approval_tokens([self.route], found.name, found.content, found.spec_hash, self.doubt)
 
     def __str__(self) -> str:
-        title, found = self.route.about.title, self.filter
+        title = self.route.about.title
+        found = self.filter
         if found.kind is FilterKind.EXTERNAL_CHECK:
             return f"{title} has {found.name}, which lets another service decide who gets in"
         if found.kind is FilterKind.UNREAD_PROXY:
@@ -231,9 +232,11 @@ class VirtualHosts:
         self._proxies = ProxyIndex(snapshot, settings)
         self._foreign_protection = settings.foreign_protection
         self._assignment = RouteAssignment(snapshot, settings, self._proxies)
-        self._routes, self._filters = ProxyRoutes(snapshot), Filters(snapshot, settings)
+        self._routes = ProxyRoutes(snapshot)
+        self._filters = Filters(snapshot, settings)
         # Many hosts share a proxy and its routes, so each of these lookups is cached.
-        self._virtual_host, self._served_by = cache(self._find), cache(self._assignment.of)
+        self._virtual_host = cache(self._find)
+        self._served_by = cache(self._assignment.of)
         self._filters_of = cache(self._filters.of)
         self._outages = Outages(snapshot, settings, self._filters)
         self._outage_of = cache(self._outages.of)

@@ -101,14 +101,16 @@ def _of_item(key: str, protocol: str, item: str, ports_left: int) -> list[PortEn
     defaults to the public port. A range may have at most `ports_left` ports. An invalid item gives
     a single `PortEntry` with the problem.
     """
-    match, shown = _ITEM.fullmatch(item), f"has the entry {item[:80]!r}"
+    match = _ITEM.fullmatch(item)
+    shown = f"has the entry {item[:80]!r}"
     if match is None:
         what = (
             f"{shown}, but each entry must be a public port and a port of the Service, with commas"
             " between entries, such as 15432:5432, 2222:ssh, 2456-2458"
         )
         return [PortEntry(protocol, problem=_invalid(key, what))]
-    public, backend = _span(match[1]), match[2] or match[1]
+    public = _span(match[1])
+    backend = match[2] or match[1]
     item_protocol = (match[3] or protocol).lower()
     backends = _span(backend) if _NUMBERS.fullmatch(backend) else [backend]
     if flaw := _flaw(public, backends, ports_left):

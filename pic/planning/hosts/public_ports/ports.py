@@ -43,8 +43,10 @@ class PortClaims:
     """Finds the claims of Services on ports."""
 
     def __init__(self, snapshot: Snapshot, reader: ClaimReader) -> None:
-        self.snapshot, self.reader = snapshot, reader
-        self.settings, self.notices = reader.settings, reader.notices
+        self.snapshot = snapshot
+        self.reader = reader
+        self.settings = reader.settings
+        self.notices = reader.notices
 
     def all(self) -> list[Claim]:
         """Return the claims of all Services on ports, as far as `pic:portPolicy` allows them.
@@ -91,7 +93,8 @@ class PortClaims:
 
     def _claim(self, selected: selection.Selected, port: port_lists.PortEntry) -> Claim:
         """Return the claim of a Service on one public port."""
-        service, options = selected.ingress, selected.options
+        service = selected.ingress
+        options = selected.options
         tunnel = self.reader.rules.find(selected.tunnel, service.namespace)
         if isinstance(tunnel, ResolvedTunnel):
             tunnel = replace(tunnel, organization=None)  # a port needs none of its domains
@@ -194,7 +197,8 @@ class PortMerger(Merger):
             claimed.claims,
             key=lambda it: (it.ingress.going is not None, it.ingress.about not in owners),
         )
-        about, host = winner.ingress.about, claimed.host
+        about = winner.ingress.about
+        host = claimed.host
         why = "already owns the port" if about in owners else f"is {winner.ingress.precedence}"
         message = f"{host} belongs to {about.title}, which {why}. Use another public port"
         losers = [claim for claim in claimed.claims if claim is not winner]
@@ -204,7 +208,8 @@ class PortMerger(Merger):
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         """Return the `Routes` of a port: one to the Service of its claim, or else the problem."""
-        service, backend = claims[0].ingress, claims[0].paths[0].backend
+        service = claims[0].ingress
+        backend = claims[0].paths[0].backend
         resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
         self.notices.keep(host, routing)

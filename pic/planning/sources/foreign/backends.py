@@ -48,6 +48,7 @@ def at_backends(source: Ingress, keys_by_service: _KeysByService) -> Iterator[Mi
     backends = (it for path in paths for it in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):
         if isinstance(backend, ServiceBackend):
-            namespace, name = backend.namespace or source.namespace, backend.service
+            namespace = backend.namespace or source.namespace
+            name = backend.service
             keys = keys_by_service.get((namespace, name), ())
             yield from (Misplaced(key, Ref(SERVICE, namespace, name)) for key in keys)

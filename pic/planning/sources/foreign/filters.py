@@ -73,7 +73,8 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
         )
         # A snippet `escapes` if it closes its own block, and so reaches the other routes.
         whole_host = is_master or summary.escapes or _name(row).startswith(_WHOLE_HOST_NAMES)
-        detail, content = _detail(row, check), values.content(value)
+        detail = _detail(row, check)
+        content = values.content(value)
         found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
     return tuple(found)
 

@@ -322,7 +322,8 @@ def _index() -> tuple[dict[str, _Match], dict[str, _Match]]:
 
     The first row for a key wins.
     """
-    exact, open_ended = dict[str, _Match](), dict[str, _Match]()
+    exact = dict[str, _Match]()
+    open_ended = dict[str, _Match]()
     for controller in ORIGINS:
         for row in _rows_with_each_prefix(controller):
             table = open_ended if row.key.endswith("*") else exact

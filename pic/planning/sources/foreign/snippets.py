@@ -139,7 +139,8 @@ class _Nginx:
         syntax error count as `UNKNOWN`. Ranges are returned only for a plain allow list: `allow`
         lines, a refusal such as `deny all` (the check `REQUEST`), and nothing unknown.
         """
-        checks, escapes = [], False
+        checks = []
+        escapes = False
         directive_names = set[str]()
         for words, terminator in _statements(text):
             if words and terminator in (";", "{"):

@@ -107,7 +107,8 @@ def api_key(environment: Mapping[str, str]) -> str:
     Raises:
         PangolinError: There is no key, or it has the wrong form.
     """
-    place, where = wording.api_key(), wording.KEY_PAGE
+    place = wording.api_key()
+    where = wording.KEY_PAGE
     try:
         # A file that a secret is read from often ends with a line break.
         key = credentials.read(KEY, environment).strip()

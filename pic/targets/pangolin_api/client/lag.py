@@ -14,9 +14,12 @@ from pic.targets.pangolin_api.client.model import Wanted
 
 # Seconds, each with one to spare. Pangolin caches a resource and its rules for 5, and whether a
 # user may pass for 12. Traefik asks for routes every 5, and applies them within 2 more.
-ACCESS, MEMBERS, ROUTES = 6.0, 13.0, 8.0
+ACCESS = 6.0
+MEMBERS = 13.0
+ROUTES = 8.0
 # Outputs of a resource, in seconds since the epoch.
-ACCESS_SETTLES, ROUTES_SETTLE = "accessSettles", "routesSettle"
+ACCESS_SETTLES = "accessSettles"
+ROUTES_SETTLE = "routesSettle"
 
 
 @frozen

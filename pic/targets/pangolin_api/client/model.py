@@ -15,9 +15,13 @@ from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 
 # The switches of a resource that decide who passes.
-SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
-BLOCK, ENABLED = "blockAccess", "enabled"
-POLICY, INLINE = "resourcePolicyId", "defaultResourcePolicyId"
+SSO = "sso"
+WHITELIST = "emailWhitelistEnabled"
+RULED = "applyRules"
+BLOCK = "blockAccess"
+ENABLED = "enabled"
+POLICY = "resourcePolicyId"
+INLINE = "defaultResourcePolicyId"
 # What Pangolin calls the actions; it writes what a rule looks at in capitals.
 ACTIONS = {ALLOW: "ACCEPT", DENY: "DROP", PASS: "PASS"}
 _WORDS = {word: action for action, word in ACTIONS.items()}

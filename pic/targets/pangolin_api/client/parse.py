@@ -30,7 +30,8 @@ from pic.targets.pangolin_api.client.model import (
 )
 
 # Pangolin 1.24 renamed the request headers. Past this module they have the older name.
-HEADERS, REQUEST_HEADERS = "headers", "requestHeaders"
+HEADERS = "headers"
+REQUEST_HEADERS = "requestHeaders"
 RESPONSE_HEADERS = "responseHeaders"
 # Pangolin stores them for a port too, where nothing heeds them.
 _OF_PORT = dict.fromkeys((SSO, WHITELIST, RULED, BLOCK), False)

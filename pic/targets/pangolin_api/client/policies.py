@@ -161,7 +161,8 @@ def _of(
     if row.port:
         return listed(row)
     if (shared := live.policy) is not None:
-        live, asked = _shared(reader, live), LISTS
+        live = _shared(reader, live)
+        asked = LISTS
     # A list whose switch is off lets nobody in, and keeps nobody out.
     is_off = {it for it in LISTS if not live.flag(_SWITCHES[it])}
     known = ({*asked} & {*LISTS} | (is_off - {*MEMBERS})) - live.unread.keys()

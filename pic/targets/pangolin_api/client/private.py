@@ -13,11 +13,14 @@ from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
 from pic.targets.pangolin_api.client.reading import Reader, ResourceReader
 
-LIST, CREATE = "listSiteResources", "createSiteResource"
-UPDATE, DELETE = "updateSiteResource", "deleteSiteResource"
+LIST = "listSiteResources"
+CREATE = "createSiteResource"
+UPDATE = "updateSiteResource"
+DELETE = "deleteSiteResource"
 # The site answers as a proxy on port 80. The other modes open addresses and their ports.
 MODE = "http"
-BLOCKED, BLOCKED_AND_DISABLED = " (blocked)", " (blocked, disabled)"
+BLOCKED = " (blocked)"
+BLOCKED_AND_DISABLED = " (blocked, disabled)"
 
 
 def path(resource: ResourceId) -> str:
@@ -61,8 +64,10 @@ def clients(reader: Reader, number: ResourceId) -> int:
 
 
 def _parsed(row: Raw) -> tuple[PublicResource, Live]:
-    name, is_on = text(row.get("name")), parse.flag(row, ENABLED) is not False
-    is_http, sites = row.get("mode") == MODE, _sites(row)
+    name = text(row.get("name"))
+    is_on = parse.flag(row, ENABLED) is not False
+    is_http = row.get("mode") == MODE
+    sites = _sites(row)
     ip = text(row.get("destination"))
     # In another mode it must equal no backend that is asked for.
     port = (integer(row.get("destinationPort")) or 0) if is_http else 0

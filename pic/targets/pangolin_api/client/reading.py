@@ -334,7 +334,8 @@ class Reader:
         def whole() -> tuple[Row, ...]:
             for _ in range(_ATTEMPTS):
                 rows: list[Row] = []
-                page, total = 0, 1
+                page = 0
+                total = 1
                 while len(rows) < total:
                     answer = self._ask(path, paging(page, len(rows)))
                     data = answers.data(answer, f"GET {path}", action)

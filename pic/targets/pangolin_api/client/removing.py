@@ -52,7 +52,8 @@ class Removals:
             self._sending -= 1
             if self._sending and len(self._waiting) < _MANY:
                 return {}
-            due, self._waiting = self._waiting, {}
+            due = self._waiting
+            self._waiting = {}
             return due
 
     def _look(self, due: Looks) -> None:

@@ -17,7 +17,9 @@ from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import PangolinRule
 
 _STEP = 100  # leaves room for rules in between
-_ACCEPT, _DROP, _PASS = "ACCEPT", "DROP", "PASS"
+_ACCEPT = "ACCEPT"
+_DROP = "DROP"
+_PASS = "PASS"  # noqa: S105 - an action of a rule
 
 LiveRule = tuple[int, PangolinRule]  # the id of a rule, and the rule
 Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, with the live ones
@@ -87,7 +89,8 @@ class RuleChange:
             logins: What happens to visitors whom no rule concerns.
             is_ruled: Whether the live rules are in force.
         """
-        self._is_ruled, self._logins = is_ruled, logins
+        self._is_ruled = is_ruled
+        self._logins = logins
         # Rules that are left over have no effect yet, and must not get one.
         usable = live if is_ruled else [it for it in live if it[1].action != _ACCEPT]
         self._kept, rules = _aligned(usable, wanted)
@@ -170,7 +173,8 @@ def _aligned(
     if None in numbers:
         # There is no room, so all of them come after the live ones, which then go.
         last = max(rule.priority for _, rule in live)
-        numbers, staying = [last + _STEP * at for at in range(1, len(ordered) + 1)], {}
+        numbers = [last + _STEP * at for at in range(1, len(ordered) + 1)]
+        staying = {}
     rules = (
         replace(rule, priority=number or 0) for rule, number in zip(ordered, numbers, strict=True)
     )
@@ -211,11 +215,13 @@ def _serves_as(live: PangolinRule, wanted: PangolinRule) -> bool:
 
 def _numbers(kept: Pairs, count: int) -> Iterator[int | None]:
     """Yield a priority for each wanted rule; None where there is no room for one."""
-    before, low = 0, 0
+    before = 0
+    low = 0
     for at, (_, rule) in kept:
         new = at - before
         space = (rule.priority - low) // (new + 1)
         yield from (low + space * it if space > 0 else None for it in range(1, new + 1))
         yield rule.priority
-        before, low = at + 1, rule.priority
+        before = at + 1
+        low = rule.priority
     yield from (low + _STEP * at for at in range(1, count - before + 1))

@@ -53,9 +53,14 @@ from pic.targets.pangolin_api.client.model import (
 from pic.targets.pangolin_api.client.targets import NOWHERE
 
 # The features that a key or a server may lack. `access.LOCKS` and `PORTS` name the others.
-ROLES, USERS, WHITELIST, RULES = "roles", "users", "whitelist", "rules"
+ROLES = "roles"
+USERS = "users"
+WHITELIST = "whitelist"
+RULES = "rules"
 RESPONSE_HEADERS = "response headers"
-PRIVATE, PRIVATE_ROLES, PRIVATE_USERS = "private host", "private roles", "private users"
+PRIVATE = "private host"
+PRIVATE_ROLES = "private roles"
+PRIVATE_USERS = "private users"
 PORTS = {TCP: "TCP port", UDP: "UDP port"}
 # IANA reserves these numbers and assigns them to no service.
 PORT_NUMBERS = range(225, 242)
@@ -182,7 +187,9 @@ class _Subject(ABC):
     """One resource of the test."""
 
     def __init__(self, client: Client, wanted: Wanted) -> None:
-        self._client, self._reader, self._wanted = client, client.reader, wanted
+        self._client = client
+        self._reader = client.reader
+        self._wanted = wanted
         self._id = NO_ID
 
     @abstractmethod

@@ -146,17 +146,20 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     change = targets.compare(live.targets, wanted.targets, dialect.target)
     moves = bool(change.creates or change.updates or change.deletes)
     access = _Access(live, wanted, moves=moves)
-    neutral, reopen = _neutral(live, wanted, dialect), _update({})
+    neutral = _neutral(live, wanted, dialect)
+    reopen = _update({})
     neutral.pop(SSO_PROVIDER.field, None)
     if access.needs_block and not wanted.block:
         access = _Access(live, replace(wanted, block=True), moves=moves)
         reopen = _update({BLOCK: False, "name": wanted.host})
         neutral.pop("name", None)
-    tighten, loosen = access.tighten(), access.loosen()
+    tighten = access.tighten()
+    loosen = access.loosen()
     if reopen and not live.flag(BLOCK):
         tighten = _joined(tighten, {"name": naming.changing(wanted.host)})
     if not live.targets:
-        tighten, loosen = _merged([*tighten, *loosen]), []
+        tighten = _merged([*tighten, *loosen])
+        loosen = []
     closes = bool(tighten)
     # Fields that neither tighten nor loosen go into an update that is sent anyway.
     if _updates(loosen) and not _updates(tighten):
@@ -315,7 +318,8 @@ class _Access:
     """
 
     def __init__(self, live: Live, wanted: Wanted, *, moves: bool) -> None:
-        self._live, self._wanted = live, wanted
+        self._live = live
+        self._wanted = wanted
         self._is_ruled = _is_on(live, RULED, wanted.rules)
         has_whitelist = _is_on(live, WHITELIST, wanted.emails)
         wants_whitelist = has_whitelist if wanted.emails is None else bool(wanted.emails)
@@ -323,7 +327,8 @@ class _Access:
         self._after = _kinds(sso=wanted.sso, whitelist=wants_whitelist)
         change = locks.compare(live, wanted)
         had = replace(live.in_force, sso=SSO in self._before, emails=() if has_whitelist else None)
-        self._had_login, has_login = had.has_login, wanted.declared.filled_from(had).has_login
+        self._had_login = had.has_login
+        has_login = wanted.declared.filled_from(had).has_login
         is_replaced = not (self._before & self._after or change.staying)
         is_replaced &= self._had_login and has_login
         # In a move, the Secret of one namespace must never stand before the backend of the other.
@@ -332,7 +337,8 @@ class _Access:
         is_left = live.fields.get("name") == naming.changing(wanted.host)
         self.needs_block = bool(live.targets) and (is_bare or is_left)
         # The locks that come and go before the targets change; the others do so afterwards.
-        self._locks, self._early = change, locks.LockChange(change.staying, _NONE, _NONE)
+        self._locks = change
+        self._early = locks.LockChange(change.staying, _NONE, _NONE)
         if not self._had_login:
             self._between = self._after
             if not is_bare:
@@ -398,7 +404,8 @@ class _Access:
         ]
 
     def _late_locks(self) -> list[WriteStep]:
-        all_, early = self._locks, self._early
+        all_ = self._locks
+        early = self._early
         return _lock_steps(all_.coming - early.coming, all_.going - early.going - all_.coming)
 
     # Emails. Pangolin accepts them only while the whitelist is on, and keeps them while it is off.

@@ -132,11 +132,13 @@ def backend_of(fields: Raw) -> Backend:
 
 def health_of(fields: Raw) -> HealthCheck:
     """Return the health check of a live target for which `is_checked` is true."""
-    checked, interval = integer(fields.get("hcPort")), integer(fields.get("hcInterval"))
+    checked = integer(fields.get("hcPort"))
+    interval = integer(fields.get("hcInterval"))
     port = None if checked == integer(fields.get("port")) else checked
     if _is_tcp_check(fields):
         return HealthCheck(interval=interval, port=port, mode="tcp")
-    path, status = text(fields.get("hcPath")) or "/", integer(fields.get("hcStatus"))
+    path = text(fields.get("hcPath")) or "/"
+    status = integer(fields.get("hcStatus"))
     return HealthCheck(path, interval, port, status=status)
 
 

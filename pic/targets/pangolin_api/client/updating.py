@@ -83,15 +83,19 @@ class ResourceUpdate:
         *,
         is_new: bool,
     ) -> None:
-        self._reader, self._sleep = reader, sleep
-        self._live, self._wanted, self._is_new = live, wanted, is_new
+        self._reader = reader
+        self._sleep = sleep
+        self._live = live
+        self._wanted = wanted
+        self._is_new = is_new
         # These outlast an attempt, since the next one no longer sees what was sent.
         self._is_closed = self._is_unconfirmed = self._block_changes = False
         self._access_pause = self._route_pause = 0.0
         self._credentials: dict[str, LockValue] = {}
         self._ended: dict[str, int] = {}
         self._is_blocked = self._is_lock_refused = False
-        self._first, self._locks_sent = live, 0
+        self._first = live
+        self._locks_sent = 0
 
     def run(self, earlier: lag.Lag) -> lag.Lag:
         """Send what differs, and return how far the proxy lags behind then.
@@ -105,7 +109,8 @@ class ResourceUpdate:
             PangolinError: It is not as wanted. The message says what protects it now.
         """
         if self._live.targets:
-            self._access_pause, self._route_pause = earlier.access, earlier.routes
+            self._access_pause = earlier.access
+            self._route_pause = earlier.routes
         try:
             self._attempts()
         except (GoneError, GivenUpError, NotInForceError):
@@ -122,7 +127,8 @@ class ResourceUpdate:
 
     def _after_block(self) -> str:
         """Lift the block if a new value of a lock was plainly refused, and say how it is."""
-        first, wanted = self._first, self._wanted
+        first = self._first
+        wanted = self._wanted
         # A host that loses any other way in must not be opened with it again.
         is_rotation = (
             first.locks
@@ -156,7 +162,8 @@ class ResourceUpdate:
             self._live = live
 
     def _plan(self) -> Steps:
-        live, wanted = self._live, self._wanted
+        live = self._live
+        wanted = self._wanted
         # Without a target nothing is public, so every unknown switch can just be sent.
         unknown = readback.unknown(live, wanted) if live.targets or live.unread else ""
         if problem := unknown or readback.beyond_policy(live, wanted):
@@ -184,7 +191,8 @@ class ResourceUpdate:
         )
 
     def _send(self, change: Steps) -> None:
-        is_public, moves = bool(self._live.targets), bool(change.new or change.old)
+        is_public = bool(self._live.targets)
+        moves = bool(change.new or change.old)
         if change.closes:
             self._is_unconfirmed = True
             pause = _cached(change.tighten) if is_public else 0.0
@@ -193,7 +201,8 @@ class ResourceUpdate:
         self._steps(change.tighten)
         if self._is_unconfirmed or self._is_new or change.is_blocked:
             self._confirm(wanted, is_final=not change.loosen)
-        self._is_closed, self._is_blocked = True, bool(change.reopen)
+        self._is_closed = True
+        self._is_blocked = bool(change.reopen)
         if change.is_blocked:
             # A block that is there already may be as young as one of this run.
             self._access_pause = self._pause(max(self._access_pause, lag.ACCESS))
@@ -247,7 +256,8 @@ class ResourceUpdate:
                     raise
 
     def _lock(self, step: WriteStep) -> None:
-        name, path = step.lock, f"{self._reader.path(self._live.id)}{step.path}"
+        name = step.lock
+        path = f"{self._reader.path(self._live.id)}{step.path}"
         body = step.body or locks.body(name, self._credentials[name])
         self._locks_sent += 1
         answer = self._reader.connection.send(step.method, path, body)
@@ -262,7 +272,8 @@ class ResourceUpdate:
 
     def _update(self, fields: Raw) -> None:
         self._block_changes |= BLOCK in fields
-        path, policy = self._reader.path(self._live.id), self._live.policy
+        path = self._reader.path(self._live.id)
+        policy = self._live.policy
         if policy is not None and _KEEPS_POLICY not in self._reader.dialect.update:
             try:
                 self._reader.request("POST", path, "updateResource", {**fields, POLICY: policy})
@@ -290,7 +301,8 @@ class ResourceUpdate:
 
     def _in_force(self, wanted: Wanted) -> Live:
         """Read the list, which has the login of the proxy, and what else has been asked for."""
-        number, rows = self._live.id, self._rows()
+        number = self._live.id
+        rows = self._rows()
         if self._is_new and any(row.id < number for row in rows):
             raise ConflictError(f"another resource has {wanted.host}", kind=FailureClass.INVALID)
         row = next((row for row in rows if row.id == number), None)
@@ -304,7 +316,8 @@ class ResourceUpdate:
 
     def _rows(self) -> Sequence[PublicResource]:
         """Return what the list has at the host. One that was renamed gets its host back late."""
-        rows, found = self._reader.at(self._wanted.host), self._live
+        rows = self._reader.at(self._wanted.host)
+        found = self._live
         is_elsewhere = found.host not in ("", self._wanted.host)
         if is_elsewhere and all(row.id != found.id for row in rows):
             return self._reader.at(found.host)
@@ -363,7 +376,8 @@ class ResourceUpdate:
 
     def _without_lock(self) -> str:
         """Say that a host has not got its first login, if that is a lock; else nothing."""
-        live, wanted = self._live, self._wanted
+        live = self._live
+        wanted = self._wanted
         if (
             live.in_force.has_login
             or wanted.block

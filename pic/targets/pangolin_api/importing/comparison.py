@@ -40,7 +40,8 @@ class Trial:
     """
 
     def __init__(self, plan: Plan, snapshot: Snapshot, cluster_sites: Collection[int]) -> None:
-        self._snapshot, self._sites = snapshot, cluster_sites
+        self._snapshot = snapshot
+        self._sites = cluster_sites
         self._published = snapshot.published or Published()
         self._planned = {it.host: it for it in plan.resources if not it.held}
         self._lives = {it.host: it for it in snapshot.live}
@@ -65,7 +66,9 @@ class Trial:
             raise CannotMoveError(f"pic would use port {min(ports)}. Give its target that port")
         if reason := self._held.get(host):
             raise CannotMoveError(f"pic would hold it, because {reason}")
-        live, planned, warnings = self._lives[host], self._planned.get(host), self._warnings[host]
+        live = self._lives[host]
+        planned = self._planned.get(host)
+        warnings = self._warnings[host]
         if not (live.offered and planned):
             raise CannotMoveError(
                 live.refusal or ". ".join(warnings) or "pic would not take it over"

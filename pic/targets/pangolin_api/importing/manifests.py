@@ -67,7 +67,8 @@ class Objects:
         kubectl removes whatever it has applied earlier and a manifest lacks. So the manifest of an
         object that kubectl has applied is whole. That of any other object has only its name.
         """
-        kind, body = BY_NAME[about.kind], self._bodies.get(about, {})
+        kind = BY_NAME[about.kind]
+        body = self._bodies.get(about, {})
         version = body.get("apiVersion") or f"{kind.group}/{kind.version}".removeprefix("/")
         metadata: dict[str, object] = {"name": about.name, "namespace": about.namespace}
         base = {"apiVersion": version, "kind": about.kind, "metadata": metadata}

@@ -71,7 +71,8 @@ def read(
             return ()
 
     rows = reader.resources() + optional("private resources", lambda: private.resources(reader))
-    sites, domains = optional("sites", reader.sites), optional("base domains", reader.domains)
+    sites = optional("sites", reader.sites)
+    domains = optional("base domains", reader.domains)
     reading.refuse_nothing(settings, [*rows, *sites, *domains, *unread])
     members = reading.members(reader)
     hosts = ApiHostReader(reader, members)

@@ -102,7 +102,8 @@ def propose(
     Raises:
         CannotMoveError: No object of the cluster could describe it.
     """
-    targets, tunnel = live.spec.targets, live.spec.tunnel
+    targets = live.spec.targets
+    tunnel = live.spec.tunnel
     if not targets:
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:

@@ -48,7 +48,8 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
     rule = _rule(old)
     if rule != _rule(new):
         yield _new_rule(rule, new)
-    middleware, new_middleware = _middleware(old), _middleware(new)
+    middleware = _middleware(old)
+    new_middleware = _middleware(new)
     if middleware == new_middleware:
         return
     if middleware is None or new_middleware is None or rule.match == "regex":
@@ -88,7 +89,8 @@ def _rule(target: Backend) -> _Rule:
 
 def _middleware(target: Backend) -> _Middleware | None:
     """Return the middleware that Pangolin builds for a target; None if it builds none."""
-    kind, new = target.rewrite_type, target.rewrite
+    kind = target.rewrite_type
+    new = target.rewrite
     if not (kind and new and target.path and target.match):
         return None
     rule = _rule(target)

@@ -53,7 +53,8 @@ def _scheme(target: Backend, service: Service, settings: Settings) -> Scheme | N
 
 def _of_rewrite(target: Backend, path_type: str) -> Values:
     """Return the annotations for the rewrite of a target. One without a new path does nothing."""
-    kind, new = target.rewrite_type, target.rewrite
+    kind = target.rewrite_type
+    new = target.rewrite
     if not (kind and new):
         return {}
     if kind != "regex":

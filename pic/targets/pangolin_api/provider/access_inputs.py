@@ -13,8 +13,12 @@ from pic.model import access
 from pic.model.pass_through import OPTIONS, OptionValues
 from pic.targets.pangolin_api.client.model import WHITELIST, Live, PangolinRule, Wanted
 
-RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
-HEADERS, RESPONSE_HEADERS = "headers", "responseHeaders"
+RULES = "rules"
+ROLES = "roleIds"
+USERS = "userIds"
+EMAILS = "emails"
+HEADERS = "headers"
+RESPONSE_HEADERS = "responseHeaders"
 LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
 NAMES = (*LISTS, *(option.field for option in OPTIONS))
 RULE_TYPE = "pangolin:index:Rule"
@@ -22,7 +26,9 @@ ACTIONS = ("ACCEPT", "DROP", "PASS")
 # A held host may have to keep a rule of a kind that pic does not know. The client checks the name
 # against those that the server has.
 _MATCH = re.compile(r"[A-Z][A-Z0-9_]*")
-_TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+_TEXT = {"type": "string"}
+_FLAG = {"type": "boolean"}
+_NUMBER = {"type": "integer"}
 _SCHEMAS = {str: _TEXT, bool: _FLAG, int: _NUMBER}
 _RULE = ("action", "match", "value")
 TYPES: Mapping[str, object] = {
@@ -156,7 +162,8 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
 
 def of_live(live: Live, asked: Raw) -> dict[str, object]:
     """Return the properties that a live resource has, of those that are asked for."""
-    parts, fields = decode(asked), live.fields
+    parts = decode(asked)
+    fields = live.fields
     emails = live.emails if live.flag(WHITELIST) else ()
     # What Pangolin does not show is as pic has written it.
     users = live.users | (parts["users"] or set()) if live.hides_users else live.users

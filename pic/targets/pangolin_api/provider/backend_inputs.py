@@ -9,9 +9,13 @@ from pic.model.backends import CHECK_OFF, Backend, HealthCheck
 from pic.targets.pangolin_api.client import targets
 from pic.targets.pangolin_api.client.model import Live
 
-TARGETS, HEALTH = "targets", "healthCheck"
-TYPE, _HEALTH_TYPE = "pangolin:index:Target", "pangolin:index:HealthCheck"
-_TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+TARGETS = "targets"
+HEALTH = "healthCheck"
+TYPE = "pangolin:index:Target"
+_HEALTH_TYPE = "pangolin:index:HealthCheck"
+_TEXT = {"type": "string"}
+_FLAG = {"type": "boolean"}
+_NUMBER = {"type": "integer"}
 # The state sorts backends by their text, so the order of these properties must stay.
 PROPERTIES: Mapping[str, Mapping[str, object]] = {
     "siteId": _NUMBER,
@@ -85,7 +89,8 @@ def _decode_health(value: object) -> HealthCheck | None:
     if row.get("enabled") not in (None, True):
         return CHECK_OFF
     port, interval, status = (integer(row.get(name)) for name in ("port", "interval", "status"))
-    path, mode = text(row.get("path")) or "/", text(row.get("mode")) or "http"
+    path = text(row.get("path")) or "/"
+    mode = text(row.get("mode")) or "http"
     return HealthCheck(path, interval, port, mode=mode, status=status)
 
 

@@ -64,7 +64,8 @@ def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
         properties: What was asked for.
         new: The locks that were seen to be written, which a second attempt need not write again.
     """
-    before, asked = stamps(state), stamps(properties)
+    before = stamps(state)
+    asked = stamps(properties)
     ids = {lock: it for lock, it in _ids(state).items() if it is not None}
     kept = {**asked, **{lock: stamp for lock, stamp in before.items() if stamp}}
     return _outputs({**kept, **{lock: asked[lock] for lock in new}}, {**ids, **new})

@@ -96,7 +96,8 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
     Raises:
         PartialError: The host has a resource, which the next run finishes.
     """
-    wanted, client = inputs.decode(properties), link.client
+    wanted = inputs.decode(properties)
+    client = link.client
     # Nothing is made for a host whose Secret does not serve. What a killed run left is in doubt.
     values = {lock: link.read_secret(lock, it) for lock, it in wanted.locks.items() if it}
     wanted = replace(wanted, renewed=frozenset(values), credentials=lambda lock, _: values[lock])
@@ -160,7 +161,8 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
         # These are the inputs of its import. No plan has asked for it, so it stays that of others.
         return state
     ending = backend_inputs.ending(state, access_inputs.ending(state, properties))
-    wanted, client = inputs.decode(ending), link.client
+    wanted = inputs.decode(ending)
+    client = link.client
     ended = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
     wanted = replace(wanted, locks={**ended, **wanted.locks}, credentials=link.read_secret)
     declared = inputs.decode(properties)
@@ -290,10 +292,16 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
     """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
     client = link.client
     if row := client.catalogue.row(number) if number.public else None:
-        host, port, nice_id, is_bare = row.host, row.port, row.nice_id, naming.is_unfinished(row)
+        host = row.host
+        port = row.port
+        nice_id = row.nice_id
+        is_bare = naming.is_unfinished(row)
     # It may have come after the list.
     elif live := read(client, number):
-        host, port, nice_id, is_bare = live.host, live.port, live.nice_id, False
+        host = live.host
+        port = live.port
+        nice_id = live.nice_id
+        is_bare = False
     else:
         return
     _refuse_another(number, host, nice_id, state)

@@ -38,7 +38,8 @@ class PangolinProvider(sdk.Provider):
     """The provider of the public hosts of one organisation."""
 
     def __init__(self, connect: Connect, secrets: OpenSecrets | None = None) -> None:
-        self._connect, self._secrets = connect, secrets
+        self._connect = connect
+        self._secrets = secrets
         self._link: SharedClient | None = None
         self._threads = ThreadPoolExecutor(_CALLS, thread_name_prefix="pangolin")
         self._is_cancelled = False
@@ -93,7 +94,8 @@ class PangolinProvider(sdk.Provider):
         The engine calls this for a refresh and for an import.
         """
         number = resource.parse_id(request.resource_id)
-        state, given = plain(request.properties), plain(request.inputs)
+        state = plain(request.properties)
+        given = plain(request.inputs)
         known = {**given, **state}
         asked = inputs.decode(known)
         unchanged = sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
@@ -130,14 +132,16 @@ class PangolinProvider(sdk.Provider):
         """
         if request.preview:
             return sdk.UpdateResponse(request.news)
-        number, state = resource.parse_id(request.resource_id), plain(request.olds)
+        number = resource.parse_id(request.resource_id)
+        state = plain(request.olds)
         properties = plain(request.news)
         outputs = await self._do(lambda link: operations.update(link, number, state, properties))
         return sdk.UpdateResponse(wrapped(outputs))
 
     async def delete(self, request: sdk.DeleteRequest) -> None:
         """Unpublish a host, and look that it is gone; one that is gone is fine."""
-        number, state = resource.parse_id(request.resource_id), plain(request.properties)
+        number = resource.parse_id(request.resource_id)
+        state = plain(request.properties)
         await self._do(lambda link: operations.remove(link, number, state))
 
     async def cancel(self) -> None:

@@ -24,11 +24,14 @@ OBJECT = "object"
 # Why the run could not read a host that has to stay as it is. Then only its protection is sent.
 UNREAD = "unread"
 # These are no outputs, so that they cause no update by themselves.
-KEEPS_LOCKS, ENDS_BLOCK = "keepsLocks", "endsBlock"
+KEEPS_LOCKS = "keepsLocks"
+ENDS_BLOCK = "endsBlock"
 _PLACE = ("domainId", "subdomain")
 _REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
-_TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+_TEXT = {"type": "string"}
+_FLAG = {"type": "boolean"}
+_NUMBER = {"type": "integer"}
 _TYPE_WORDS = {"string": "text", "boolean": "true or false", "integer": "a whole number"}
 _FIELDS: Mapping[str, Mapping[str, object]] = {
     HOST: {**_TEXT, "description": "The public host, or a port such as tcp:5432."},

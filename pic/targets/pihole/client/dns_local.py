@@ -198,7 +198,8 @@ def _of_family_a(live: Addresses, host: str) -> set[str]:
 
 def _record(row: object) -> tuple[str, str]:
     fields = row if isinstance(row, dict) else {}
-    host, ip = fields.get("domain"), fields.get("ip")
+    host = fields.get("domain")
+    ip = fields.get("ip")
     if not isinstance(host, str) or not isinstance(ip, str):
         raise _unknown_form()
     return host.lower().removesuffix("."), ip

@@ -139,7 +139,8 @@ def records(lines: Sequence[str], rules: Rules) -> tuple[LiveRecord, ...]:
             legacy = rules.is_legacy(text)
             ours = legacy or rules.is_ours(text)
             maker = Maker.UNKNOWN if legacy else rules.maker(line)
-            alone, stack_id = ours or len(line.names) == 1, _stack_id(line) if maker else ""
+            alone = ours or len(line.names) == 1
+            stack_id = _stack_id(line) if maker else ""
             for name in line.names:
                 unique.add(LiveRecord(name, line.ip, ours, alone, legacy, maker, stack_id=stack_id))
     return tuple(sorted(unique, key=_record_order))
@@ -163,7 +164,8 @@ def merge(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules) -> Me
     own = {at for at, text in enumerate(lines) if rules.is_ours(text)}
     with_legacy = own | {at for at, text in enumerate(lines) if rules.is_legacy(text)}
     wanted: dict[Key, RecordEdit] = {(name_of(edit.host), edit.family): edit for edit in edits}
-    changes, refusals = [], {}
+    changes = []
+    refusals = {}
     # The threads of the engine come in any order, and the same edits should give the same list.
     for key in sorted(wanted):
         edit = wanted[key]
@@ -296,7 +298,8 @@ def checked_address(edit: RecordEdit, ip: str) -> str:
     Raises:
         PiholeError: The address or the host is invalid, or the address has another family.
     """
-    address, refusal = address_of(ip), f"{edit.host!r} gets no record in Pi-hole"
+    address = address_of(ip)
+    refusal = f"{edit.host!r} gets no record in Pi-hole"
     # A zone such as %eth0 names an interface of one machine, and Pi-hole refuses it.
     if address is None or "%" in address or Family.of(address) is not edit.family:
         problem = f"{refusal}: {ip!r} is not an address for a record of type {edit.family}"

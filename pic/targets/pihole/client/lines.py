@@ -14,7 +14,8 @@ from pic.model.plan import Family
 LONGEST_LINE = 4_000
 _PLAIN = re.compile(r"[A-Za-z0-9._-]+")
 _SHARED = re.compile(r"[2-9]|[1-9][0-9]{1,3}")
-_LONGEST_NAME, _LONGEST_LABEL = 255, 63
+_LONGEST_NAME = 255
+_LONGEST_LABEL = 63
 
 
 @frozen

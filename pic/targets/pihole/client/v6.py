@@ -25,7 +25,8 @@ HOSTS_PATH = "/api/config/dns/hosts"
 MAX_WRITES = 4
 
 Failures = dict[RecordEdit, PiholeError]
-CNAMES, LINES = "dns.cnameRecords", "misc.dnsmasq_lines"
+CNAMES = "dns.cnameRecords"
+LINES = "misc.dnsmasq_lines"
 
 
 class V6:
@@ -54,7 +55,8 @@ class V6:
         """Apply edits, as `Hosts.apply` does."""
         failures: Failures = {}
         sent: Sequence[str] = ()
-        writes, marker = 0, self._rules.marker
+        writes = 0
+        marker = self._rules.marker
         while True:
             live = self.lines()
             # The last write may have overwritten a line of another program, or the other way round.
@@ -77,7 +79,8 @@ class V6:
             if isinstance(write, ReplaceList):
                 sent, refusals = self._replace_list(write)
             else:
-                sent, refusals = (), self._edit_lines(live, write)
+                sent = ()
+                refusals = self._edit_lines(live, write)
             failures |= refusals
             # Each refusal leaves one edit out of the next round, so refusals need no limit.
             if not refusals:

@@ -59,7 +59,8 @@ class Session:
         Raises:
             PiholeError: Pi-hole does not answer, or refuses a new login.
         """
-        may_restart, self._may_restart = self._may_restart, False
+        may_restart = self._may_restart
+        self._may_restart = False
         send = self._send_through_restart if may_restart else self._send
         answer = send(method, path, body)
         if answer.status == 401:

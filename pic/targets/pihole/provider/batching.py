@@ -154,7 +154,8 @@ class Batcher:
     async def _await_quiet(self) -> None:
         """Wait until requests stop coming, or until the batch is old enough."""
         loop = asyncio.get_running_loop()
-        end, count = loop.time() + self._window.limit, -1
+        end = loop.time() + self._window.limit
+        count = -1
         while count < len(self._requests) and loop.time() < end and not self._ended:
             count = len(self._requests)
             await asyncio.sleep(self._window.quiet)
@@ -177,7 +178,8 @@ class Batcher:
         return batch
 
     async def _run(self, batch: Sequence[_Request]) -> None:
-        edits, owned = [request.edit for request in batch], frozenset(self._owned)
+        edits = [request.edit for request in batch]
+        owned = frozenset(self._owned)
         results = await self._in_thread(lambda: list(self._connection.results(edits, owned)))
         for request, result in zip(batch, results, strict=True):
             request.settle(result)

@@ -82,7 +82,8 @@ class PiholeProvider(sdk.Provider):
         """
         key = resource.parse_id(request.resource_id)
         self._own(key[0])
-        state_ip, legacy = plain(request.properties).get("ip"), self._is_legacy(request.properties)
+        state_ip = plain(request.properties).get("ip")
+        legacy = self._is_legacy(request.properties)
         records = await self._configured.read()
         record = resource.find_live(records, key, state_ip, legacy=legacy)
         if record is None:
@@ -141,5 +142,6 @@ class PiholeProvider(sdk.Provider):
 
 def _edit(properties: Values) -> RecordEdit:
     record = plain(properties)
-    host, ip = str(record.get("host")), str(record.get("ip"))
+    host = str(record.get("host"))
+    ip = str(record.get("ip"))
     return RecordEdit(host, Family.of(ip), ip)
