@@ -12,6 +12,7 @@ from typing import Any, Protocol
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
+from pic.model.backends import RewriteType
 from pic.model.pass_through import NO_VALUES, OPTIONS, Option, OptionValues
 from pic.model.rule_kinds import RULE_KINDS, RuleKind
 from pic.model.rule_values import COUNTRIES, is_every_path
@@ -125,11 +126,11 @@ class Rewrite:
     """How the path of a request changes on its way.
 
     Attributes:
-        kind: `prefix`, `exact`, `regex` or `stripPrefix`.
+        kind: None if an HTTPRoute names a type that pic does not know, and so does not support.
     """
 
     path: str
-    kind: str
+    kind: RewriteType | None
 
 
 class Asked(Protocol):

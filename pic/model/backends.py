@@ -6,6 +6,7 @@ site and the health check.
 """
 
 from dataclasses import replace
+from enum import StrEnum
 from operator import attrgetter
 
 from pic.core.frozen import frozen
@@ -13,6 +14,36 @@ from pic.core.json_values import Raw, integer, text
 
 # Stands for a named port of a Service that the files of a review lack. It is never deployed.
 UNKNOWN_PORT = 0
+
+
+class MatchType(StrEnum):
+    """How Pangolin's proxy compares the path of a request with the path of a backend.
+
+    Attributes:
+        EXACT: `/api` matches only `/api`.
+        PREFIX: `/api` matches all that begins with it, `/apix` too.
+        REGEX: The path is a regular expression.
+    """
+
+    EXACT = "exact"
+    PREFIX = "prefix"
+    REGEX = "regex"
+
+
+class RewriteType(StrEnum):
+    """Which part of a request's path the proxy replaces before it passes the request on.
+
+    Attributes:
+        PREFIX: The prefix that matched. The rest of the path stays.
+        EXACT: The whole path.
+        REGEX: What the expression matched. The replacement may use its groups, such as `$1`.
+        STRIP_PREFIX: The prefix that matched is removed, so a replacement is optional.
+    """
+
+    PREFIX = "prefix"
+    EXACT = "exact"
+    REGEX = "regex"
+    STRIP_PREFIX = "stripPrefix"
 
 
 @frozen
@@ -57,10 +88,11 @@ class Backend:
         ip: An address or a DNS name inside the cluster, in spite of the name of the field.
         method: `http`, `https` or `h2c`; None for the backend of a port.
         path: None, like `match` and `priority`, for the backend of the whole host.
-        match: `exact`, `prefix` or `regex`.
+        match: A `MatchType`. A backend that pic has read keeps the text that its server gave,
+            because a newer server may know more types. So compare it with `==`, not with `is`.
         priority: From 1 to 1000; the highest wins.
         rewrite: The replacement for the path or a part of it; None, like its type, for no rewrite.
-        rewrite_type: `exact`, `prefix`, `regex` or `stripPrefix`.
+        rewrite_type: A `RewriteType`, or the server's text, like `match`.
         health: None leaves the live health check as it is.
         site: The id of its site in Pangolin. It is 0 in a plan, which names the sites of a host
             once for all backends.
@@ -97,8 +129,13 @@ _ROUTE = attrgetter(*_KEYS)
 
 def route_json(backend: Backend) -> dict[str, object]:
     """Return the address, the path and the rewrite of a backend as JSON, without unset fields."""
-    values = zip(ROUTE_KEYS, _ROUTE(backend), strict=True)
-    return {key: value for key, value in values if value is not None}
+    route: dict[str, object] = {}
+    for key, value in zip(ROUTE_KEYS, _ROUTE(backend), strict=True):
+        if isinstance(value, StrEnum):
+            route[key] = str(value)  # YAML has no form for the member of an enum.
+        elif value is not None:
+            route[key] = value
+    return route
 
 
 def from_json(row: Raw, health: HealthCheck | None) -> Backend:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pic.model import names, reach
-from pic.model.backends import Backend
+from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import Resource, Snapshot
 from pic.model.ports import Port
@@ -21,11 +21,14 @@ from pic.planning.hosts import cluster_addresses
 from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, of_traefik
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.sources import paths
-from pic.planning.sources.access_values import STRIP
 
 # Pangolin's priority of a target without a path. For one with a path, it means "not given".
 _UNSET = 100
-_DEFAULT_PRIORITIES = {"exact": 115, "prefix": 113, "regex": 112}
+_DEFAULT_PRIORITIES: dict[str, int] = {
+    MatchType.EXACT: 115,
+    MatchType.PREFIX: 113,
+    MatchType.REGEX: 112,
+}
 # An expression that is a literal path with one of these endings. pic writes a Prefix like that.
 _ENDINGS = {"(/|$)": MatchKind.ELEMENTS, "$": MatchKind.EXACT, "": MatchKind.PREFIX}
 _LITERAL = re.compile(r"\^((?:[\w/~%-]|\\\W)+)(\(/\|\$\)|\$|)")
@@ -179,15 +182,17 @@ def is_served(target: Backend) -> bool:
         return False
     if not (target.path and target.match):
         return not (target.rewrite or target.rewrite_type)
-    return target.rewrite_type == STRIP or bool(target.rewrite) == bool(target.rewrite_type)
+    return target.rewrite_type == RewriteType.STRIP_PREFIX or bool(target.rewrite) == bool(
+        target.rewrite_type
+    )
 
 
 def match_of(target: Backend) -> PathMatch:
     """Return the paths that Pangolin sends to a target."""
     if not (target.path and target.match):
         return EVERY_PATH
-    if target.match != "regex":
-        kind = MatchKind.EXACT if target.match == "exact" else MatchKind.PREFIX
+    if target.match != MatchType.REGEX:
+        kind = MatchKind.EXACT if target.match == MatchType.EXACT else MatchKind.PREFIX
         return PathMatch(kind, f"/{target.path.removeprefix('/')}")
     expression = paths.unmarked(target.path)
     if literal := _LITERAL.fullmatch(expression):
@@ -213,15 +218,18 @@ def _rewrite(target: Backend, match: PathMatch) -> str:
     # Without a replacement, Pangolin does not even strip a prefix.
     if not (new and target.rewrite_type):
         return ""
-    if target.rewrite_type != "regex":
+    if target.rewrite_type != RewriteType.REGEX:
         new = f"/{new.removeprefix('/')}"
     if match.kind is MatchKind.ELEMENTS:
         keeps_rest = new == "/" or new.endswith("$1")
-    elif target.match == "regex":
+    elif target.match == MatchType.REGEX:
         # Only the text that matches is replaced.
         keeps_rest = match.kind is MatchKind.PREFIX
     else:
-        keeps_rest = target.match == "prefix" and target.rewrite_type in ("prefix", STRIP)
+        keeps_rest = target.match == MatchType.PREFIX and target.rewrite_type in (
+            RewriteType.PREFIX,
+            RewriteType.STRIP_PREFIX,
+        )
     if keeps_rest:
         new = f"{new.removesuffix('$1').rstrip('/')}/…"
     return f" ({match.path.rstrip('/')}/ becomes {new})"

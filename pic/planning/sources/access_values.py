@@ -10,6 +10,7 @@ import yaml
 
 from pic.core import lists
 from pic.model.access import ALLOW, DENY, PASS, AccessRule
+from pic.model.backends import RewriteType
 from pic.model.pass_through import HOST_PATTERN, Value, ValueType
 from pic.model.rule_kinds import RULE_KINDS
 
@@ -18,8 +19,6 @@ ADMIN = "Admin"
 MOST_RULES = 100
 MOST_EMAILS = 50  # Pangolin takes no longer whitelist
 LONGEST_INTERVAL = 86400  # seconds
-REWRITES = ("prefix", "exact", "regex", "stripPrefix")
-STRIP = "stripPrefix"
 SECRET_NAME = "the name of a Secret"  # noqa: S105 - words
 _MOST_SHOWN = 60
 _LONGEST_EMAIL = 254
@@ -223,12 +222,12 @@ def replacement(text: str) -> str:
     return text
 
 
-def rewrite_type(text: str) -> str:
+def rewrite_type(text: str) -> RewriteType:
     """Return the type of a rewrite."""
-    for kind in REWRITES:
+    for kind in RewriteType:
         if text.lower().replace("-", "") == kind.lower():
             return kind
-    raise UnusableError(f"one of {', '.join(REWRITES)}")
+    raise UnusableError(f"one of {', '.join(RewriteType)}")
 
 
 def interval(text: str) -> int:

@@ -16,7 +16,7 @@ from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
-from pic.model.backends import HealthCheck
+from pic.model.backends import HealthCheck, RewriteType
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
@@ -479,13 +479,13 @@ class _Reader:
         path = self.parsed("rewrite-path", access_values.replacement)
         kind = self.parsed("rewrite-type", access_values.rewrite_type)
         # Only the type stripPrefix needs no replacement path.
-        if path is None and kind not in (None, access_values.STRIP):
-            self.report("rewrite-type", f"{access_values.STRIP}, or used with rewrite-path")
+        if path is None and kind not in (None, RewriteType.STRIP_PREFIX):
+            self.report("rewrite-type", f"{RewriteType.STRIP_PREFIX}, or used with rewrite-path")
             return None
-        if path and kind != "regex" and not path.startswith("/"):
+        if path and kind != RewriteType.REGEX and not path.startswith("/"):
             self.report("rewrite-path", "a path that begins with /")
             return None
-        return Rewrite(path or "/", kind or "prefix") if path or kind else None
+        return Rewrite(path or "/", kind or RewriteType.PREFIX) if path or kind else None
 
     def parsed(self, name: str, parse: Callable[[str], T]) -> T | None:
         """Return an annotation's value after `parse`; None if absent, or unusable and reported."""

@@ -1,9 +1,9 @@
 """Lists the annotations of pic. docs/annotations.md is generated from the table `KEYS`."""
 
 from pic.core.frozen import frozen
+from pic.model.backends import RewriteType
 from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.ports import TCP, UDP
-from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
 
@@ -67,7 +67,7 @@ _ACCESS_KEYS = (
     Key("rewrite-path", "a path", "replaces the path before a request reaches its backend"),
     Key(
         "rewrite-type",
-        ", ".join(access_values.REWRITES),
+        ", ".join(RewriteType),
         "sets which part of the path rewrite-path replaces",
     ),
 )

@@ -20,7 +20,7 @@ from urllib.parse import unquote
 
 from pic.core.frozen import frozen
 from pic.model.access import Rewrite
-from pic.model.backends import Backend
+from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.ingress import IngressPath, PathType
 
 LONGEST = 1024
@@ -48,9 +48,6 @@ _SLASH_STAR = "/*"
 # alternative, which matches nothing: `/^|\.php$` stands for `\.php$`.
 FREE_EXPRESSION = "/^|"
 
-_EXACT = "exact"
-_PREFIX = "prefix"
-_REGEX = "regex"
 _SLASH_OR_END = "(/|$)"
 _REST_OF_PATH = "(/.*)?$"
 # The expressions into which a Prefix is translated.
@@ -87,7 +84,7 @@ class PangolinMatch:
     """
 
     path: str | None = None
-    match: str | None = None
+    match: MatchType | None = None
     priority: int | None = None
     length: int = 1
     capped: bool = False
@@ -127,10 +124,10 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     _check_literal(path)
     syntax = dialect(path, free=is_implementation_specific)
     if kind is PathType.EXACT:
-        return replace(_with_priority(path, "exact", path), dialect=syntax)
+        return replace(_with_priority(path, MatchType.EXACT, path), dialect=syntax)
     # The syntax `BELOW` is a path with a final `/*`.
     stem = path.removesuffix(_SLASH_STAR) if syntax is PathSyntax.BELOW else path.rstrip("/")
-    match = _with_priority(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
+    match = _with_priority(f"^{quote(stem)}(/|$)", MatchType.REGEX, stem) if stem else ROOT
     # `below` marks a Prefix other than `/`, which a rewrite has to treat specially.
     return replace(match, dialect=syntax, below=bool(stem))
 
@@ -166,9 +163,9 @@ def as_written(path: str | None, match: str | None) -> str:
     """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
     if path is None:
         return "/"
-    if match == _REGEX and (prefix := _OF_PREFIX.fullmatch(path)):
+    if match == MatchType.REGEX and (prefix := _OF_PREFIX.fullmatch(path)):
         return re.sub(r"\\(.)", r"\1", prefix[1])
-    return path if match in (None, _PREFIX) else f"{path} ({match})"
+    return path if match in (None, MatchType.PREFIX) else f"{path} ({match})"
 
 
 def shown(path: IngressPath) -> str:
@@ -178,7 +175,7 @@ def shown(path: IngressPath) -> str:
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
-def _with_priority(path: str, match_type: str, bare_path: str) -> PangolinMatch:
+def _with_priority(path: str, match_type: MatchType, bare_path: str) -> PangolinMatch:
     """Return a match whose priority grows with the length of the path.
 
     `path` and `match_type` are what the proxy gets, such as `^/foo(/|$)` and `regex`. The length is
@@ -186,7 +183,7 @@ def _with_priority(path: str, match_type: str, bare_path: str) -> PangolinMatch:
     """
     # As in Kubernetes, the longest path wins, and Exact wins over a Prefix of the same length. The
     # proxy takes priority 100 for "not given", so the priorities of paths begin above it.
-    priority = 102 + 2 * len(bare_path) + (match_type == _EXACT)
+    priority = 102 + 2 * len(bare_path) + (match_type == MatchType.EXACT)
     capped = priority > HIGHEST_PRIORITY
     return PangolinMatch(path, match_type, min(priority, HIGHEST_PRIORITY), len(bare_path), capped)
 
@@ -196,12 +193,12 @@ def _expression(text: str) -> PangolinMatch:
     if text.startswith(FREE_EXPRESSION) and text != FREE_EXPRESSION:
         free = text.removeprefix(FREE_EXPRESSION)
         _check_syntax(free)
-        return _with_priority(free, "regex", free)
+        return _with_priority(free, MatchType.REGEX, free)
     stem = text.removeprefix("^")
     if not stem.startswith("/"):
         raise UnusablePathError("it must begin with /")
     _check_syntax(f"^{stem}")
-    return _with_priority(f"^{stem}", "regex", stem)
+    return _with_priority(f"^{stem}", MatchType.REGEX, stem)
 
 
 def whole_expression(text: str, rank: int) -> PangolinMatch:
@@ -227,7 +224,7 @@ def whole_expression(text: str, rank: int) -> PangolinMatch:
             f"a host can have at most {len(_REGEX_PRIORITIES)} regular expressions. Join some of"
             " them with |"
         )
-    return PangolinMatch(whole, "regex", _REGEX_PRIORITIES[rank], len(text))
+    return PangolinMatch(whole, MatchType.REGEX, _REGEX_PRIORITIES[rank], len(text))
 
 
 def _check_syntax(expression: str) -> None:
@@ -287,21 +284,22 @@ def rewritten(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -
     if rewrite is None:
         return backend
     replacement = rewrite.path
-    kind = _REGEX
+    kind = RewriteType.REGEX
     stem = replacement.rstrip("/")
-    keeps_rest = rewrite.kind not in (_EXACT, _REGEX)
+    keeps_rest = rewrite.kind not in (RewriteType.EXACT, RewriteType.REGEX)
     if match.is_root:
         # The proxy rewrites only for a backend with a path, so the backend gets the prefix `/`.
-        backend = replace(backend, path="/", match=_PREFIX)
+        backend = replace(backend, path="/", match=MatchType.PREFIX)
         if keeps_rest:
             replacement = f"{stem}/"
-            kind = _PREFIX
+            kind = RewriteType.PREFIX
     elif not match.below:
         # An Exact path or a user's expression has no remainder to keep, so the match is replaced.
-        kind = _EXACT if backend.match == _EXACT and rewrite.kind != _REGEX else _REGEX
+        if backend.match == MatchType.EXACT and rewrite.kind != RewriteType.REGEX:
+            kind = RewriteType.EXACT
     elif keeps_rest:
         replacement = f"{stem}$1" if stem else "/"
-    elif rewrite.kind == _EXACT:
+    elif rewrite.kind == RewriteType.EXACT:
         # Match the rest of the request's path too, so that all of it is replaced.
         start = (backend.path or "").removesuffix(_SLASH_OR_END)
         backend = replace(backend, path=f"{start}{_REST_OF_PATH}")
@@ -338,7 +336,7 @@ def router_key(backend: Backend) -> str:
 def unrewritable(match: PangolinMatch) -> str:
     """Return why Pangolin would drop the route of a path with a rewrite; empty if it keeps it."""
     # Pangolin checks the expression in JavaScript, which cannot read flags such as `(?i)`.
-    found = _INLINE_FLAGS.findall(match.path or "") if match.match == "regex" else []
+    found = _INLINE_FLAGS.findall(match.path or "") if match.match == MatchType.REGEX else []
     if flags := next(filter(None, found), ""):
         return f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}"
     return ""
@@ -382,7 +380,7 @@ def _with_usable_path(backend: Backend) -> Backend:
     if "%" in path and _PERCENT_ESCAPES.sub(_decoded, path) != path:
         backend = _as_expression(backend)
         backend = replace(backend, path=_PERCENT_ESCAPES.sub(_decoded, backend.path or ""))
-    if backend.rewrite and backend.match == "regex":
+    if backend.rewrite and backend.match == MatchType.REGEX:
         named = _NAMED_GROUP.sub(lambda it: it[1] or "(?<", backend.path or "")
         backend = replace(backend, path=named)
     return backend
@@ -424,10 +422,12 @@ def _with_unique_router(backend: Backend) -> Backend:
 
 def _as_expression(backend: Backend) -> Backend:
     """Return a backend with its exact path as a regular expression; any other one unchanged."""
-    if backend.match != "exact":
+    if backend.match != MatchType.EXACT:
         return backend
-    kind = "regex" if backend.rewrite else None
-    return replace(backend, path=f"^{quote(backend.path or '')}$", match="regex", rewrite_type=kind)
+    kind = RewriteType.REGEX if backend.rewrite else None
+    return replace(
+        backend, path=f"^{quote(backend.path or '')}$", match=MatchType.REGEX, rewrite_type=kind
+    )
 
 
 _BACKSLASH_ESCAPE = re.compile(r"\\(\W)")
@@ -446,7 +446,7 @@ def served_path(backends: Iterable[Backend]) -> str:
 def _plain_path(backend: Backend) -> str:
     """Return the literal path that a backend serves; "" if its path is a real pattern."""
     path = backend.path or "/"
-    if backend.match == "regex":
+    if backend.match == MatchType.REGEX:
         # pic writes a Prefix as `^/foo(/|$)` and an exact path as `^/foo$`. This undoes that.
         end = next(filter(path.endswith, (_SLASH_OR_END, "$")), None)
         if end is None:

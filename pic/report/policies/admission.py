@@ -12,12 +12,12 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
+from pic.model.backends import RewriteType
 from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
 from pic.planning.hosts.proxies import proxy_service
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.access_values import REWRITES
 from pic.planning.sources.keys import SECRET_REFS
 from pic.report.policies import cel
 from pic.settings.parse import Settings
@@ -384,8 +384,8 @@ _GRAMMAR = (
     ("rewrite-path", _matching("[!-_a-~]+"), "a path without spaces and backticks"),
     (
         "rewrite-type",
-        f"{{}}.lowerAscii().replace('-', '') in {cel.texts([it.lower() for it in REWRITES])}",
-        f"one of {', '.join(REWRITES)}",
+        f"{{}}.lowerAscii().replace('-', '') in {cel.texts([it.lower() for it in RewriteType])}",
+        f"one of {', '.join(RewriteType)}",
     ),
 )
 

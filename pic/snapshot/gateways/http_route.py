@@ -12,6 +12,7 @@ from pic.core.json_values import Raw, integer, mapping, sequence, text
 from pic.core.text import not_filled_in
 from pic.model import access, names
 from pic.model.access import Rewrite
+from pic.model.backends import RewriteType
 from pic.model.ingress import (
     Acceptance,
     HttpRoute,
@@ -36,8 +37,8 @@ _PATH_TYPES = {
     "RegularExpression": PathType.IMPLEMENTATION_SPECIFIC,
 }
 _REWRITES = {
-    "ReplacePrefixMatch": ("replacePrefixMatch", "prefix"),
-    "ReplaceFullPath": ("replaceFullPath", "exact"),
+    "ReplacePrefixMatch": ("replacePrefixMatch", RewriteType.PREFIX),
+    "ReplaceFullPath": ("replaceFullPath", RewriteType.EXACT),
 }
 _IGNORED = ("timeouts", "retry", "sessionPersistence")
 _OF_RULE = frozenset({"name", "matches", "filters", "backendRefs", *_IGNORED})
@@ -157,7 +158,7 @@ class _RuleReader:
         self.only(match, ("path",), where)
         path = map_field(match, f"{where}.path")
         kind = _PATH_TYPES.get(text(path.get("type")) or "PathPrefix")
-        needs_prefix = self.rewrite is not None and self.rewrite.kind == "prefix"
+        needs_prefix = self.rewrite is not None and self.rewrite.kind == RewriteType.PREFIX
         if kind is None:
             allowed = f"one of {', '.join(_PATH_TYPES)}"
             self.mistake(Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed)
@@ -213,7 +214,7 @@ class _RuleReader:
         if self.host_header and not names.is_object_name(self.host_header):
             self.unsupported.append(f"{where}.hostname")
         if path := map_field(body, f"{where}.path"):
-            name, kind = _REWRITES.get(text(path.get("type")), ("", ""))
+            name, kind = _REWRITES.get(text(path.get("type")), ("", None))
             self.rewrite = Rewrite(text(path.get(name)) or "/", kind)
             if not kind or not _NEW_PATH.fullmatch(self.rewrite.path):
                 self.unsupported.append(f"{where}.path")

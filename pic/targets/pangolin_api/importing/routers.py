@@ -8,11 +8,10 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pic.model.backends import Backend
+from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.proxies import MatchKind
 from pic.planning.hosts import reached
 from pic.planning.sources import paths
-from pic.planning.sources.access_values import STRIP
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError
 
 _GROUP = re.compile(r"\$\{?(\w+)\}?")
@@ -52,7 +51,7 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
     new_middleware = _middleware(new)
     if middleware == new_middleware:
         return
-    if middleware is None or new_middleware is None or rule.match == "regex":
+    if middleware is None or new_middleware is None or rule.match == MatchType.REGEX:
         raise CannotMoveError(f"an Ingress cannot say how it rewrites the path {rule.path}")
     if middleware.strips:
         yield (
@@ -74,16 +73,16 @@ def _new_rule(rule: _Rule, new: Backend) -> str:
     # The proxy compares with the decoded path. pic's spelling would wake a dead route.
     if "%" in rule.path:
         raise CannotMoveError(f"its path {rule.path} matches nothing now, and would match then")
-    if rule.match == "prefix" and reached.match_of(new).kind is MatchKind.ELEMENTS:
+    if rule.match == MatchType.PREFIX and reached.match_of(new).kind is MatchKind.ELEMENTS:
         return f"the prefix {rule.path} no longer matches paths such as {rule.path}x"
     return f"the path {rule.path} becomes the expression {new.path}, which matches the same"
 
 
 def _rule(target: Backend) -> _Rule:
     if not (target.path and target.match):
-        return _Rule("prefix", "/")
-    if target.match == "regex":
-        return _Rule("regex", target.path)
+        return _Rule(MatchType.PREFIX, "/")
+    if target.match == MatchType.REGEX:
+        return _Rule(MatchType.REGEX, target.path)
     return _Rule(target.match, f"/{target.path.removeprefix('/')}")
 
 
@@ -94,22 +93,22 @@ def _middleware(target: Backend) -> _Middleware | None:
     if not (kind and new and target.path and target.match):
         return None
     rule = _rule(target)
-    if kind != "regex":
+    if kind != RewriteType.REGEX:
         new = f"/{new.removeprefix('/')}"
     # With the type `exact`, even a prefix or an expression is taken as one literal path.
-    if "exact" in (kind, rule.match):
+    if kind == RewriteType.EXACT or rule.match == MatchType.EXACT:
         return _Middleware(f"^{paths.quote(rule.path)}$", new)
-    if rule.match == "regex":
+    if rule.match == MatchType.REGEX:
         return _Middleware(paths.unmarked(rule.path), new)
-    if kind == STRIP:
+    if kind == RewriteType.STRIP_PREFIX:
         return _Middleware(rule.path, "" if new == "/" else new, strips=True)
-    rest = "$1" if kind == "prefix" else ""
+    rest = "$1" if kind == RewriteType.PREFIX else ""
     return _Middleware(f"^{paths.quote(rule.path)}(.*)", new + rest)
 
 
 def _samples(rule: _Rule) -> list[str]:
     """Return some requests that an exact path or a prefix matches."""
-    if rule.match == "exact":
+    if rule.match == MatchType.EXACT:
         return [rule.path]
     stem = rule.path.rstrip("/")
     return list(dict.fromkeys((rule.path, f"{stem}/", f"{stem}/x")))

@@ -2,10 +2,9 @@
 
 from collections.abc import Mapping
 
-from pic.model.backends import Backend
+from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.ingress import Service
 from pic.planning.sources import paths
-from pic.planning.sources.access_values import STRIP
 from pic.settings.field import Scheme
 from pic.settings.parse import Settings
 
@@ -30,13 +29,13 @@ def path_of(target: Backend) -> tuple[str, str]:
     """Return the path of an Ingress for a target, and its type. It always begins with a slash."""
     if not (target.path and target.match):
         return "/", "Prefix"
-    if target.match == "regex":
+    if target.match == MatchType.REGEX:
         # pic anchors an expression at the start, and takes `/` alone for the whole host.
         if target.path.startswith("^/") and target.path != "^/" and target.path[2] != "^":
             return target.path.removeprefix("^"), _EXPRESSION
         return paths.FREE_EXPRESSION + target.path, _EXPRESSION
     path = f"/{target.path.removeprefix('/')}"
-    if target.match == "exact":
+    if target.match == MatchType.EXACT:
         return path, "Exact"
     # The Prefix `/api/` would also match `/api`.
     if path != "/" and path.endswith("/"):
@@ -57,9 +56,13 @@ def _of_rewrite(target: Backend, path_type: str) -> Values:
     new = target.rewrite
     if not (kind and new):
         return {}
-    if kind != "regex":
+    if kind != RewriteType.REGEX:
         new = f"/{new.removeprefix('/')}"
-    if kind == STRIP and target.match == "prefix" and path_type == _EXPRESSION:
+    if (
+        kind == RewriteType.STRIP_PREFIX
+        and target.match == MatchType.PREFIX
+        and path_type == _EXPRESSION
+    ):
         # The expression takes the final slash of the prefix, so the new path brings one.
         new = f"{new.rstrip('/')}/"
     return {"rewrite-type": kind, "rewrite-path": new}
