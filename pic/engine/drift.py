@@ -11,7 +11,7 @@ from pic.backend.state import StackState
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import owner_of, target_of
 from pic.engine.prepare import repair
-from pic.model.access import NAMES
+from pic.model import field_paths
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
 from pic.model.policy import AccessLevel, is_bypassed
@@ -179,7 +179,7 @@ def _declared(
             declared = owner_of(resource.urn).decode(host, resource, published)
             locks = (
                 FieldChange(
-                    f"spec.access.{NAMES[it]}", "set by others", declared.spec.access.locks.get(it)
+                    field_paths.of_lock(it), "set by others", declared.spec.access.locks.get(it)
                 )
                 for it in by_hand.get(host, ())
             )

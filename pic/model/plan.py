@@ -19,6 +19,7 @@ from typing import ClassVar, Protocol
 
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
+from pic.model import field_paths
 from pic.model.access import NO_ACCESS, NO_HEADERS, Access, HeaderNames
 from pic.model.backends import Backend
 from pic.model.files import FilesRead
@@ -268,7 +269,11 @@ class Spec:
 
 @frozen
 class FieldChange:
-    """One field that differs; `None` means that the field is absent."""
+    """One field that differs; `None` means that the field is absent.
+
+    Attributes:
+        path: Which field it is. Use `field_paths` to write a path, and to ask what it names.
+    """
 
     path: str
     old: object
@@ -276,7 +281,7 @@ class FieldChange:
 
 
 # The change of a host whose access pic could not read: a run writes all that is asked for.
-UNKNOWN_ACCESS = FieldChange("spec.access", "unknown", "as asked")
+UNKNOWN_ACCESS = FieldChange(field_paths.ACCESS, "unknown", "as asked")
 
 
 @frozen

@@ -17,8 +17,7 @@ from typing import TypeGuard
 
 from pic.core import wording
 from pic.core.frozen import frozen
-from pic.model import serialise
-from pic.model.access import NAMES
+from pic.model import field_paths, serialise
 from pic.model.backends import Backend
 from pic.model.ingress import Key, Owner
 from pic.model.notices import Held, acknowledging, digest_of
@@ -543,7 +542,7 @@ def _updates(
             # Pangolin never shows a password, a PIN or a basic login, so pic writes one again that
             # may not be the one that it has set.
             for lock, why in unconfirmed_writes.unverified_locks(resource, live, memory):
-                path = f"spec.access.{NAMES[lock]}"
+                path = field_paths.of_lock(lock)
                 if all(it.path != path for it in fields):
                     # The old value is unknown, so the reason for the doubt stands in its place.
                     fields.append(FieldChange(path, why, resource.spec.access.locks[lock]))
@@ -586,9 +585,9 @@ def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
         return
     aligned = replace(old, targets=paired(new.targets, old.targets))
     planned = comparable_json(new)
-    found = dict(unequal(planned, comparable_json(aligned), "spec"))
-    if aligned.targets != old.targets and not any(it.startswith("spec.target") for it in found):
+    found = dict(unequal(planned, comparable_json(aligned), field_paths.SPEC))
+    if aligned.targets != old.targets and not any(map(field_paths.is_backend, found)):
         # A PangolinResource stores the order, so a run that changes only that still writes it.
-        found["spec.targets"] = planned.get("targets"), comparable_json(old).get("targets")
+        found[field_paths.BACKENDS] = planned.get("targets"), comparable_json(old).get("targets")
     for path, (value, before) in found.items():
         yield FieldChange(path, before, value)

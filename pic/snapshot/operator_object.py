@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
-from pic.model import names, serialise
+from pic.model import field_paths, names, serialise
 from pic.model.plan import FieldChange, LiveResource, Resource, Spec, TunnelRef
 from pic.planning.changes import spec_changes
 
@@ -35,13 +35,13 @@ class OperatorObject(LiveResource):
         if resource.labels != self.labels:
             for label, value in sorted(resource.labels.items()):
                 if self.labels.get(label) != value:
-                    yield FieldChange(f"metadata.labels.{label}", self.labels.get(label), value)
+                    yield FieldChange(field_paths.of_label(label), self.labels.get(label), value)
         if resource.owners == self.owners:
             return
         planned_owners = _owner_references(resource)
         live_owners = _owner_references(self)
         if planned_owners != live_owners:
-            yield FieldChange("metadata.ownerReferences", live_owners, planned_owners)
+            yield FieldChange(field_paths.OWNER_REFERENCES, live_owners, planned_owners)
 
     @property
     def held_spec(self) -> Spec:

@@ -5,6 +5,7 @@ from dataclasses import replace
 from pic.backend.state import StackState
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping
+from pic.model import field_paths
 from pic.model.plan import FieldChange, Spec
 from pic.planning.changes import paired, spec_changes, unequal
 from pic.snapshot import register
@@ -37,8 +38,8 @@ def between(old: Side, new: Side) -> tuple[FieldChange, ...]:
 def _of_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
     """Return what a spec of the history leaves out of a backend, such as its site."""
     before, after = (it.state.resources[it.host].inputs.get("targets") for it in (old, new))
-    found = {path: (was, now) for path, (was, now) in unequal(before, after, "spec.targets")}
-    found |= {path: (was, now) for path, (now, was) in unequal(after, before, "spec.targets")}
+    found = {path: (was, now) for path, (was, now) in unequal(before, after, field_paths.BACKENDS)}
+    found |= {path: (was, now) for path, (now, was) in unequal(after, before, field_paths.BACKENDS)}
     return tuple(FieldChange(path, *values) for path, values in found.items())
 
 

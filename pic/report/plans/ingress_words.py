@@ -1,10 +1,10 @@
 """Describes a host and its changes in the words of its Ingress, not in those of Pangolin."""
 
-import re
 from collections.abc import Iterator, Sequence
 
 from pic.core.text import visible
-from pic.model.access import LOCKS, NAMES
+from pic.model import field_paths
+from pic.model.access import LOCKS
 from pic.model.backends import UNKNOWN_PORT, Backend
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
@@ -17,21 +17,18 @@ from pic.report.plans import tables
 
 ABSENT = "(absent)"
 
-_TARGET = re.compile(r"spec\.targets?(?:\[(\d+)\])?(?:\.(.+))?")
 _ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority"})
-_SSO = "spec.httpConfig.sso"
-_BLOCK = "spec.httpConfig.blockAccess"
 _NAMES = {
-    _BLOCK: "block-access",
-    "spec.httpConfig.domainName": "domain",
-    "spec.tunnelRef.name": "tunnel",
-    "spec.tunnelRef.namespace": "namespace of the tunnel",
-    "spec.access.emails": "whitelist",
-    "spec.access.responseHeaders": "response headers",
-    "spec.access.healthChecks": "health checks",
-    "madeBy": "managed by",
-    **{f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()},
-    **{f"spec.access.{it.key}": it.annotation for it in OPTIONS},
+    field_paths.BLOCK_ACCESS: "block-access",
+    field_paths.DOMAIN: "domain",
+    field_paths.SITE_NAME: "tunnel",
+    field_paths.SITE_NAMESPACE: "namespace of the tunnel",
+    field_paths.of_access("emails"): "whitelist",
+    field_paths.of_access("responseHeaders"): "response headers",
+    field_paths.of_access("healthChecks"): "health checks",
+    field_paths.MADE_BY: "managed by",
+    **{field_paths.of_lock(lock): word for lock, word in LOCKS.items()},
+    **{field_paths.of_access(it.key): it.annotation for it in OPTIONS},
 }
 _OF_BACKEND = {
     "ip": "backend address",
@@ -111,12 +108,14 @@ def ways_in(host: Resource) -> Iterator[str]:
 
 def name_of(path: str) -> str:
     """Return the path of a field as the author of an Ingress knows it, such as `block-access`."""
-    if found := _TARGET.fullmatch(path):
-        if found[2] is None:
-            return "backends"
-        index = int(found[1] or 0)
-        return _of_backend(found[2]) + (f" (backend {index + 1})" if index else "")
-    return _NAMES.get(path) or re.sub(r"^spec\.(httpConfig\.|access\.)?", "", path)
+    backend = field_paths.backend_field(path)
+    if backend is None:
+        return _NAMES.get(path) or field_paths.short(path)
+    if backend.key is None:
+        return "backends"
+    if backend.position:
+        return f"{_of_backend(backend.key)} (backend {backend.position + 1})"
+    return _of_backend(backend.key)
 
 
 def _of_backend(key: str) -> str:
@@ -129,17 +128,17 @@ def _implied(update: Update) -> Iterator[str]:
     levels = {it.level for it in sides}
     has_other_login = any(it.locks or it.emails for it in sides)
     if levels == {AccessLevel.PUBLIC, AccessLevel.LOGIN} and not has_other_login:
-        yield _SSO
+        yield field_paths.SSO
     if AccessLevel.BLOCKED in levels and levels - {AccessLevel.BLOCKED, AccessLevel.OFF}:
-        yield _BLOCK
+        yield field_paths.BLOCK_ACCESS
 
 
 def differences(update: Update) -> list[str]:
     """Return a line for each thing that changes about a host, besides its access."""
     implied = set(_implied(update))
     fields = [it for it in tables.all_fields(update) if it.path not in implied]
-    of_backends = [it for it in fields if _TARGET.fullmatch(it.path)]
-    of_object = [it for it in fields if it.path.startswith("metadata.")]
+    of_backends = [it for it in fields if field_paths.is_backend(it.path)]
+    of_object = [it for it in fields if field_paths.is_metadata(it.path)]
     others = [it for it in fields if it not in of_backends and it not in of_object]
     return [
         *([_new_source(update)] if of_object or update.source_move else []),
@@ -165,24 +164,24 @@ def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
     host = update.resource
     old = update.live.spec.targets
     new = update.resource.spec.targets
-    parts = [(found, it) for it in fields if (found := _TARGET.fullmatch(it.path))]
+    parts = [(found, it) for it in fields if (found := field_paths.backend_field(it.path))]
     if not parts:
         return
     if not update.live.routing.is_read:
         # The list of Pangolin shows only addresses, so the old paths are unknown.
         before, after = (", ".join(_bare(it, host) for it in side) or ABSENT for side in (old, new))
         yield f"backend: {before} → {after}"
-    elif len(old) != len(new) or any(found[2] is None for found, _ in parts):
+    elif len(old) != len(new) or any(found.key is None for found, _ in parts):
         yield from _replaced(host, old, new)
         if paired(new, old) != old:
             yield "The backends are put in another order."
     else:
         old = paired(new, old)
-        for index in dict.fromkeys(int(found[1] or 0) for found, _ in parts):
+        for index in dict.fromkeys(found.position for found, _ in parts):
             yield from _rerouted(host, old[index], new[index])
         for found, change in parts:
-            if found[2] not in _ROUTING:
-                name = _of_backend(found[2]) + _of(host, new[int(found[1] or 0)])
+            if found.key and found.key not in _ROUTING:
+                name = _of_backend(found.key) + _of(host, new[found.position])
                 yield field(FieldChange(name, change.old, change.new))
 
 

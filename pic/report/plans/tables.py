@@ -7,7 +7,8 @@ import json
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from pic.model.access import LOCKS, NAMES
+from pic.model import field_paths
+from pic.model.access import LOCKS
 from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
@@ -27,7 +28,7 @@ from pic.report.layout import groups
 from pic.report.layout.sections import Column, Row, Section
 
 BY_HAND = "(not set by pic)"
-_LOCK_FIELDS = {f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()}
+_LOCK_FIELDS = {field_paths.of_lock(lock): word for lock, word in LOCKS.items()}
 
 
 def waiting(plan: Plan) -> frozenset[str]:
@@ -139,7 +140,7 @@ def folding(section: Section) -> Section:
 
 def all_fields(update: Update) -> Sequence[FieldChange]:
     """Return the fields of an update, in which a lock that others have set is not absent."""
-    had = {f"spec.access.{NAMES[lock]}" for lock in update.live.policy.locks}
+    had = {field_paths.of_lock(lock) for lock in update.live.policy.locks}
     return [
         replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
     ]

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core.remedies import Deploy
-from pic.model.access import ALLOW, LOCKS, NAMES, AccessRule
+from pic.model import field_paths
+from pic.model.access import ALLOW, LOCKS, AccessRule
 from pic.model.knowledge import Basis
 from pic.model.notices import Reason, Stop
 from pic.model.policy import (
@@ -173,7 +174,7 @@ def _not_deployed(host: HostUnderCheck, actual: AccessPolicy) -> HostProblem | N
     # The host may also have the planned lock, but with an outdated password or PIN.
     if not message and not _is_closed(actual):
         for lock in planned.locks:
-            if f"spec.access.{NAMES[lock]}" in host.differing and lock in actual.locks:
+            if field_paths.of_lock(lock) in host.differing and lock in actual.locks:
                 message = f"its {LOCKS[lock]} may not be the one that its Secret has now"
     if not message:
         return None

@@ -6,6 +6,7 @@ from dataclasses import replace
 from pic.cluster.status import StatusReport, StatusRow, sort_rows
 from pic.core import wording
 from pic.core.remedies import Deploy
+from pic.model import field_paths
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
@@ -13,9 +14,6 @@ from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, hosts
-
-_ROUTING = ("spec.target", "spec.tunnel")
-_ACCESS = ("spec.access", "spec.httpConfig.sso", "spec.httpConfig.blockAccess")
 
 
 def checked_report(
@@ -58,15 +56,15 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
             message = f"the next deployment removes it: {notice.message}"
             yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
         return
-    if any(path.startswith(_ROUTING) for path in host.differing):
+    if any(field_paths.is_routing(path) for path in host.differing):
         state = ReadyState.PENDING
         message = "its paths or backends differ from the plan"
-        changes_site = any(path.startswith("spec.tunnel") for path in host.differing)
+        changes_site = any(field_paths.is_site(path) for path in host.differing)
         if host.was_deployed and not changes_site:
             state = ReadyState.ERROR
             message = "its paths or backends are not as pic set them"
         yield HostProblem(Link.RESOURCE, state, message).cured_by(host.repair)
-    elif any(path.startswith(_ACCESS) for path in host.differing) and not row.risks:
+    elif any(field_paths.is_access(path) for path in host.differing) and not row.risks:
         message = "its access or its settings differ from its annotations"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).cured_by(host.repair)
 

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from pic.core.errors import PangolinError
-from pic.model import names
+from pic.model import field_paths, names
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import (
     OBJECT,
@@ -62,8 +62,10 @@ def _switches(resource: Resource, live: LiveResource) -> bool:
     """Say whether access and targets change together, so that the provider has to pause."""
     if not live.routing.is_read:
         return False
-    paths = (field.path for field in live.differences(resource))
-    return len({path.startswith(("spec.targets", "spec.tunnelRef")) for path in paths}) == 2
+    paths = [field.path for field in live.differences(resource)]
+    changes_routing = any(field_paths.is_routing(path) for path in paths)
+    changes_more = any(not field_paths.is_routing(path) for path in paths)
+    return changes_routing and changes_more
 
 
 def provider(settings: Settings) -> Provider:

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
+from pic.model import field_paths
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
@@ -41,9 +42,9 @@ class PangolinHost(LiveResource):
             if not (self.policy.shared and change.old is None and change.new == []):
                 yield change
         if self.renamed and not resource.keeps_rename:
-            yield FieldChange("host", self.renamed, self.host)
+            yield FieldChange(field_paths.HOST, self.renamed, self.host)
         if self.offered:
-            yield FieldChange("madeBy", "others", "pic")
+            yield FieldChange(field_paths.MADE_BY, "others", "pic")
         # A private host that pic cannot list is held without being declared.
         if self.access.why and (resource.adopts or not resource.held):
             yield UNKNOWN_ACCESS

@@ -5,7 +5,7 @@ from dataclasses import fields, replace
 from operator import attrgetter
 from typing import Any
 
-from pic.model import serialise
+from pic.model import field_paths, serialise
 from pic.model.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
 from pic.model.plan import FieldChange, HttpConfig, Spec
@@ -34,7 +34,9 @@ def between(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldCh
     new, old = (_comparable(spec, listed_only=listed_only) for spec in (planned, live))
     old = replace(old, targets=paired(new.targets, old.targets))
     absent = _null_target_fields((*new.targets, *old.targets))
-    for path, (value, found) in unequal(_api_json(new, absent), _api_json(old, absent), "spec"):
+    for path, (value, found) in unequal(
+        _api_json(new, absent), _api_json(old, absent), field_paths.SPEC
+    ):
         yield FieldChange(path, found, value)
 
 
