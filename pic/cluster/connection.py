@@ -258,9 +258,11 @@ class Stream:
     def stop(self) -> None:
         """End the stream; another thread may be waiting for its next line."""
         # `close` would not wake up that thread.
-        # An error means that the stream has ended already, or that the connection is closed.
-        with suppress(ValueError, RuntimeError, OSError):
+        try:
             self._answer.shutdown()
+        except (ValueError, RuntimeError, OSError):
+            # The stream has ended already, or the connection is closed.
+            return
 
     def close(self) -> None:
         """Close the connection, which cannot be reused in the middle of an answer."""
@@ -273,12 +275,8 @@ def _network_errors(server: str) -> Iterator[None]:
     try:
         yield
     except http.NoAnswerError as error:
-        if wording.is_component():
-            choice = "and the kubeconfig and context of the Kubernetes provider"
-        else:
-            choice = f"KUBECONFIG and {wording.setting('context')}"
         raise ClusterError(
-            f"no answer from {server}: {error}. Check the network, {choice}"
+            f"no answer from {server}: {error}. Check the network, {_cluster_choice()}"
         ) from error
 
 
@@ -357,3 +355,9 @@ def connect_to(cluster: ClusterAccess, timeouts: Timeouts = TIMEOUTS) -> ApiTran
         # The text of the error has the whole URL, and so a password in it.
         raise no_access_error(MALFORMED_URL) from error
     return ApiTransport(pool, access.server, timeouts, Credentials(access, cluster.renewed))
+
+
+def _cluster_choice() -> str:
+    if wording.is_component():
+        return "and the kubeconfig and context of the Kubernetes provider"
+    return f"KUBECONFIG and {wording.setting('context')}"

@@ -5,8 +5,8 @@ switch of the current context does not lead the engine to another cluster than t
 """
 
 import os
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import field
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import yaml
@@ -99,42 +99,58 @@ def pin(files: Sequence[Path], context: str) -> Pinned | None:
     Raises:
         ClusterError: A file cannot be read, or the context leads to no server.
     """
-    current, known = _merged(files)
-    name = context or current
+    merged = _Merged()
+    for file in files:
+        merged.add(file)
+    name = context or merged.current
     if not name:
         return None
     places = ", ".join(map(str, files))
-    chosen = known.get(("context", name))
-    if chosen is None:
+    if name not in merged.contexts:
         raise no_access_error(f"there is no context {name!r} in {places}")
-    cluster, user = (known.get((it, text(chosen.get(it))), {}) for it in ("cluster", "user"))
+    chosen = merged.contexts[name]
+    cluster = merged.clusters.get(text(chosen.get("cluster")), {})
     if not text(cluster.get("server")):
         raise no_access_error(f"the cluster of context {name!r} has no server in {places}")
+    user = merged.users.get(text(chosen.get("user")), {})
     return Pinned(name, cluster, _with_origin(user, files))
 
 
-def _merged(files: Sequence[Path]) -> tuple[str, dict[tuple[str, str], Raw]]:
-    """Return the current context, and the first context, cluster and user of each name."""
-    current = ""
-    known: dict[tuple[str, str], Raw] = {}
-    for file in files:
+@dataclass
+class _Merged:
+    """The contexts, clusters and users of all files, by name; the first of each name counts."""
+
+    current: str = ""
+    contexts: dict[str, Raw] = field(default_factory=dict)
+    clusters: dict[str, Raw] = field(default_factory=dict)
+    users: dict[str, Raw] = field(default_factory=dict)
+
+    def add(self, file: Path) -> None:
         try:
             content = mapping(yaml_text.read(file), "it")
-            current = current or text(content.get("current-context"))
-            for part in ("context", "cluster", "user"):
-                key = f"{part}s"
-                for item in sequence(content.get(key), key):
-                    entry = mapping(item, f"an entry of {key}")
-                    value = mapping(entry.get(part), f"{part} in {key}")
-                    name = text(entry.get("name"))
-                    known.setdefault((part, name), _absolute(value, file.absolute().parent))
+            self._merge(content, file.absolute().parent)
         except FileNotFoundError:
-            continue
+            return
         except OSError as error:
             raise no_access_error(f"{file} cannot be read: {error.strerror}") from error
         except (YamlError, MalformedError) as error:
             raise no_access_error(f"{file} is no kubeconfig: {error}") from error
-    return current, known
+
+    def _merge(self, content: Raw, folder: Path) -> None:
+        self.current = self.current or text(content.get("current-context"))
+        for key, part, known in (
+            ("contexts", "context", self.contexts),
+            ("clusters", "cluster", self.clusters),
+            ("users", "user", self.users),
+        ):
+            for name, value in _named(content, key, part):
+                known.setdefault(name, _absolute(value, folder))
+
+
+def _named(content: Raw, key: str, part: str) -> Iterator[tuple[str, Raw]]:
+    for item in sequence(content.get(key), key):
+        entry = mapping(item, f"an entry of {key}")
+        yield text(entry.get("name")), mapping(entry.get(part), f"{part} in {key}")
 
 
 def _absolute(value: Raw, folder: Path) -> Raw:

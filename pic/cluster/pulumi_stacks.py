@@ -38,10 +38,7 @@ def restart(transport: Transport, namespace: str, name: str) -> tuple[bool, str]
     path = _PATH.format(namespace, name)
     stack = mapping(transport.get(path), "Stack")
     metadata, status = (mapping(stack.get(part), part) for part in ("metadata", "status"))
-    conditions = maps(status.get("conditions"), "conditions")
-    stalled = next(
-        (it for it in conditions if (it.get("type"), it.get("status")) == ("Stalled", "True")), {}
-    )
+    stalled = _stalled(status)
     if not stalled or status.get("currentUpdate") or metadata.get("deletionTimestamp"):
         return True, "needs no restart."
     reason = text(stalled.get("reason"))
@@ -58,6 +55,13 @@ def restart(transport: Transport, namespace: str, name: str) -> tuple[bool, str]
     if request != text(status.get("observedReconcileRequest")):
         return False, f"{found} {done} The request before got no answer. Check the operator."
     return reason == UPDATE_FAILED, f"{found} {done}"
+
+
+def _stalled(status: Raw) -> Raw:
+    conditions = maps(status.get("conditions"), "conditions")
+    return next(
+        (it for it in conditions if (it.get("type"), it.get("status")) == ("Stalled", "True")), {}
+    )
 
 
 def _patch(metadata: Raw, reason: str, now: str) -> Raw:

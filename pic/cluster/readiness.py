@@ -71,23 +71,7 @@ def _contradiction(live: OperatorObject, status: Raw) -> str:
     if published and live.host and published != live.host:
         return f"the operator says Ready, but Pangolin serves {published}, not {live.host}"
     count = integer(status.get("targetCount"))
-    if count is None:
-        return ""
-    targets = live.spec.targets
-    # An operator that ignores paths makes one target of all paths that lead to the same backend.
-    fewest = len({(target.ip, target.port, target.method) for target in targets})
-    if count < fewest:
-        return (
-            f"the operator says Ready, but Pangolin has {count} of {fewest} targets: see the log of"
-            " the operator"
-        )
-    if count > len(targets):
-        return (
-            f"the operator says Ready, but Pangolin has {count} targets, not {len(targets)}."
-            " Earlier backends still get requests until they are removed in the dashboard of"
-            " Pangolin"
-        )
-    return ""
+    return "" if count is None else _miscounted(live, count)
 
 
 def _published_host(status: Raw) -> str:
@@ -97,3 +81,19 @@ def _published_host(status: Raw) -> str:
     except ValueError:
         from_url = None
     return from_url or text(status.get("fullDomain")).lower()
+
+
+def _miscounted(live: OperatorObject, count: int) -> str:
+    targets = live.spec.targets
+    # An operator that ignores paths makes one target of all paths that lead to the same backend.
+    fewest = len({(target.ip, target.port, target.method) for target in targets})
+    if count < fewest:
+        missing = f"Pangolin has {count} of {fewest} targets"
+        return f"the operator says Ready, but {missing}: see the log of the operator"
+    if count > len(targets):
+        surplus = f"Pangolin has {count} targets, not {len(targets)}"
+        return (
+            f"the operator says Ready, but {surplus}. Earlier backends still get requests until"
+            " they are removed in the dashboard of Pangolin"
+        )
+    return ""

@@ -108,6 +108,9 @@ def find(state: StackState, context: RunContext) -> Drift:
         settings = context.settings
         own = (it.own_records(state, snapshot.records, settings) for it in active(settings))
         records = [record for each in own for record in each]
+    unread = sorted(silent)
+    if is_blind:
+        unread.append("the list of private resources")
     return Drift(
         find_objects(
             replace(state, resources=compared),
@@ -116,7 +119,7 @@ def find(state: StackState, context: RunContext) -> Drift:
             snapshot.published or NOTHING_PUBLISHED,
         ),
         find_records(state, records),
-        (*sorted(silent), *["the list of private resources"] * is_blind),
+        tuple(unread),
     )
 
 

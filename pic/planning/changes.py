@@ -96,24 +96,31 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
     unique = set(markers.managed_records(live, set(map(record_id, planned))))
     ours = sorted(unique, key=RECORD_ORDER)
     ordered = sorted(planned, key=RECORD_ORDER)
-    by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
-    for record in ours:
-        by_key.setdefault(record.key, []).append(record)
-    # An interrupted update leaves the old address next to the new one, so check all of them.
-    updated = tuple(
-        RecordUpdate(record, outdated[0])
-        for record in ordered
-        if (outdated := [it for it in by_key.get(record.key, ()) if it.is_outdated(record.ip)])
-    )
+    live_keys = {record.key for record in ours}
     planned_keys = {record.key for record in planned}
     return RecordChanges(
-        len(ours),
-        len(planned),
-        created=tuple(record for record in ordered if record.key not in by_key),
-        updated=updated,
+        live_count=len(ours),
+        planned_count=len(planned),
+        created=tuple(record for record in ordered if record.key not in live_keys),
+        updated=tuple(_record_updates(ordered, ours)),
         removed=tuple(record for record in ours if record.key not in planned_keys),
         compared=True,
     )
+
+
+def _record_updates(
+    planned: Sequence[Record], ours: Sequence[LiveRecord]
+) -> Iterator[RecordUpdate]:
+    """Yield an update for each planned DNS record that is live with an outdated address."""
+    by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
+    for live in ours:
+        by_key.setdefault(live.key, []).append(live)
+    for record in planned:
+        # An interrupted update leaves the old address next to the new one, so check all of them.
+        for live in by_key.get(record.key, ()):
+            if live.is_outdated(record.ip):
+                yield RecordUpdate(record, live)
+                break
 
 
 _FIELDS_EXCEPT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
@@ -454,14 +461,42 @@ def between(
         memory: What pic remembers, and so which live objects are ours.
         owner_references: Whether pic declares objects with ownerReferences.
     """
+    changes = _host_changes(snapshot, plan, stack, memory, owner_references=owner_references)
+    records = record_changes(snapshot.records, plan.records)
+    changes = replace(
+        changes,
+        records=records,
+        record_versions=dict(_record_versions(records.removed, memory)),
+        no_host_survives=plan.no_host_survives,
+        no_record_survives=plan.no_record_survives,
+        other_stack_id=memory.other_stack_id,
+        held=plan.held,
+        # `memory.stored` is the register as the cluster has it now.
+        register=changed_buckets(plan.register, memory.stored),
+        removal_reasons={**_held_reasons(changes.removed, plan.held), **plan.removal_reasons},
+        widening_reasons=plan.widening_reasons,
+        unread=plan.unread,
+        # The hosts that Kubernetes has deleted together with their sources since the last run.
+        collected=change_reasons.collected(plan, memory.stored, snapshot.live),
+        closing=plan.closing,
+    )
+    # A plain `pulumi up` may have made a change since it failed.
+    failures = snapshot.failures.get(stack, {})
+    failed = {name: failures[name] for name in sorted(changes.names & failures.keys())}
+    return replace(changes, failed=failed)
+
+
+def _host_changes(
+    snapshot: Snapshot, plan: Plan, stack: str, memory: Memory, *, owner_references: bool
+) -> Changes:
+    """Return the hosts to create, update, move and remove. The caller adds the other parts.
+
+    A planned resource is matched with a live object first by its name, and then by its host.
+    """
     inventory = Inventory(snapshot.live, memory)
     # This leaves out the objects that Kubernetes is deleting.
     ours = {live.key: live for live in inventory.ours}
-    # To adopt is to take over a live object that the stack does not own yet. `owner_kinds` has the
-    # key of every live object. Without one, the resource is created.
-    adopting = {it.key for it in plan.resources if it.adopts} - ours.keys()
-    adopting &= inventory.owner_kinds.keys()
-    adopted = {live.key: live for live in snapshot.live if live.key in adopting}
+    adopted = _adopted(snapshot, plan, inventory)
     # Once pic takes over an object of the stack in `pic:adoptFrom`, the object counts as ours.
     of_earlier_stack = sum(inventory.owner_kinds[it] is OwnerKind.EARLIER for it in adopted)
 
@@ -472,13 +507,9 @@ def between(
     moved = tuple(_moves(new, inventory, unplanned))
     moved_hosts = {move.resource.host for move in moved}
     removed = [ours[key] for key in unplanned - {move.live.key for move in moved}]
-    records = record_changes(snapshot.records, plan.records)
-    # A removed object whose host also has a held change gets the reason of that hold.
-    why_held = {change.host: change.reason for change in plan.held}
-    held_reasons = {live.key: why_held[live.host] for live in removed if live.host in why_held}
-    changes = Changes(
-        stack,
-        snapshot.cluster_id,
+    return Changes(
+        stack=stack,
+        cluster_id=snapshot.cluster_id,
         live_count=len(ours) + of_earlier_stack,
         planned_count=len(plan.resources),
         created=tuple(it for it in new if it.host not in moved_hosts),
@@ -486,35 +517,41 @@ def between(
         removed=tuple(sorted(removed, key=attrgetter("host", "key"))),
         moved=moved,
         weakened=tuple(_weakened(plan, inventory, adopted)),
-        records=records,
         going=inventory.going,
         waiting=tuple(_waiting(new, inventory)),
-        no_host_survives=plan.no_host_survives,
-        no_record_survives=plan.no_record_survives,
-        other_stack_id=memory.other_stack_id,
-        held=plan.held,
-        # `memory.stored` is the register as the cluster has it now.
-        register=changed_buckets(plan.register, memory.stored),
-        removal_reasons={**held_reasons, **plan.removal_reasons},
-        widening_reasons=plan.widening_reasons,
-        unread=plan.unread,
-        # The hosts that Kubernetes has deleted together with their sources since the last run.
-        collected=change_reasons.collected(plan, memory.stored, snapshot.live),
-        closing=plan.closing,
-        closed_count=sum(
-            bool(it.closed and inventory.ours_for(it.host)) for it in memory.register.hosts.values()
-        ),
-        # A version is the time at which the entry began, and a number that rises with each change.
-        record_versions={
-            name: f"{entry.since}/{entry.serial}"
-            for name in map(record_id, records.removed)
-            if (entry := memory.register.records.get(name))
-        },
+        closed_count=_closed_count(inventory, memory),
     )
-    # A plain `pulumi up` may have made a change since it failed.
-    failures = snapshot.failures.get(stack, {})
-    failed = {name: failures[name] for name in sorted(changes.names & failures.keys())}
-    return replace(changes, failed=failed)
+
+
+def _adopted(snapshot: Snapshot, plan: Plan, inventory: Inventory) -> dict[Key, LiveResource]:
+    """Return the live objects that the plan takes over: those that the stack does not own yet."""
+    keys = {it.key for it in plan.resources if it.adopts} - {live.key for live in inventory.ours}
+    # `owner_kinds` has the key of every object that can be taken over. Without such an object, the
+    # resource is created.
+    keys &= inventory.owner_kinds.keys()
+    return {live.key: live for live in snapshot.live if live.key in keys}
+
+
+def _held_reasons(removed: Sequence[LiveResource], held: Sequence[Held]) -> dict[Key, str]:
+    """Return the reason of the hold for each removed object whose host also has a held change."""
+    reasons = {change.host: change.reason for change in held}
+    return {live.key: reasons[live.host] for live in removed if live.host in reasons}
+
+
+def _closed_count(inventory: Inventory, memory: Memory) -> int:
+    """Return how many live hosts of this stack the register lists as closed."""
+    entries = memory.register.hosts.values()
+    return sum(1 for it in entries if it.closed and inventory.ours_for(it.host))
+
+
+def _record_versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
+    """Yield the id of each given DNS record that the register has, with its entry's version.
+
+    The version is the time at which the entry began, and a number that rises with each change.
+    """
+    for name in map(record_id, records):
+        if entry := memory.register.records.get(name):
+            yield name, f"{entry.since}/{entry.serial}"
 
 
 def _moves(new: Sequence[Resource], inventory: Inventory, unplanned: set[Key]) -> Iterator[Move]:

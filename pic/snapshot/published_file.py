@@ -52,11 +52,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         "silent": silent,
         "url": published.url,
         "org": published.org,
-        # Other sites keep the row that earlier releases wrote, so an upgrade does not rewrite it.
-        "sites": [
-            [it.id, it.nice_id, it.name, it.online, it.checks, *[True] * it.wireguard]
-            for it in published.sites
-        ],
+        "sites": [_site_row(it) for it in published.sites],
         "domains": [[it.id, it.base, it.verified, it.exact] for it in published.domains],
         "resources": [_resource(row) for row in sorted(rows, key=lambda it: (it.host, it.id))],
         **(_members(published.members) if published.members else {}),
@@ -66,6 +62,14 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         **({} if published.providers is None else providers),
         **({} if published.own_providers is None else {"ownProviders": [*published.own_providers]}),
     }
+
+
+def _site_row(site: Site) -> list[object]:
+    row: list[object] = [site.id, site.nice_id, site.name, site.online, site.checks]
+    # Other sites keep the row that earlier releases wrote, so an upgrade does not rewrite it.
+    if site.wireguard:
+        row.append(True)
+    return row
 
 
 def _lacks_key(rule_kind: str) -> str:

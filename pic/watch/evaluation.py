@@ -22,7 +22,7 @@ from pic.model.plan import FieldChange, LiveRecord, Plan, Unanswered
 from pic.model.published import Published
 from pic.model.register import moment
 from pic.model.secrets import Secret
-from pic.planning.changes import RecordChanges
+from pic.planning.changes import Changes, RecordChanges
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import audit_comparison, fingerprint, readers
@@ -115,7 +115,7 @@ class Evaluator:
     full_at: str = ""
 
     def __post_init__(self) -> None:
-        """Begin without a host that waits for another stack."""
+        """Set what the evaluator keeps between evaluations: nothing is read or planned yet."""
         self.found = findings.UNKNOWN
         self._cluster: tuple[str, Schema] | None = None
         self._of_operator: Mapping[str, list[Raw]] = {}
@@ -224,7 +224,7 @@ class Evaluator:
         if self._cluster is None:
             self.refresh()
         raw, version = self._read(read_targets=read_targets)
-        if self._evaluation and version == self._version and self.next_change != 0.0:
+        if self._evaluation and version == self._version and not self._is_due():
             evaluation = self._compare(self._evaluation)
             # While something differs, each evaluation plans again and so reports its notices.
             if evaluation.verdict.in_sync:
@@ -288,6 +288,10 @@ class Evaluator:
         wait = moment(self._next_change) - moment(self.transport.now())
         return max(0.0, wait.total_seconds())
 
+    def _is_due(self) -> bool:
+        """Say whether the time has come at which the last plan changes by itself."""
+        return self.next_change == 0.0
+
     def _read_namespaces(self) -> tuple[bytes, ...] | None:
         """Return the namespaces as far as pic may read them, packed.
 
@@ -307,13 +311,13 @@ class Evaluator:
 def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
     deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(context)))
-    changes = context.changes
-    stale = write_backs.stale(context.snapshot, context.plan, context.settings, changes.removed)
+    removed = context.changes.removed
+    stale = write_backs.stale(context.snapshot, context.plan, context.settings, removed)
     # A target that does not answer is a reason for a run, which waits longer and reports the error.
-    in_sync = not changes.needs_run and not stale and not context.unread_targets
-    refusals = guard.refusals_of(changes, context.settings)
-    lines = [changes.digest, *(refusal.message for refusal in refusals)]
-    removals = len(changes.removed) + len(changes.moved) + len(changes.records.removed)
+    in_sync = not context.changes.needs_run and not stale and not context.unread_targets
+    refusals = guard.refusals_of(context.changes, context.settings)
+    lines = [context.changes.digest, *(refusal.message for refusal in refusals)]
+    removals = _removal_count(context.changes)
     work = _work(context, stale, deployment)
     closes = False
     if protecting:
@@ -324,6 +328,10 @@ def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluatio
         removals if refusals else 0,
         deployment,
     )
+
+
+def _removal_count(changes: Changes) -> int:
+    return len(changes.removed) + len(changes.moved) + len(changes.records.removed)
 
 
 def _work(context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]) -> str:

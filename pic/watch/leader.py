@@ -20,6 +20,8 @@ from pic.model import names
 LEASES = "/apis/coordination.k8s.io/v1"
 # Short enough that a holder can try several times before its renewal is overdue.
 TIMEOUTS = Timeouts(connect=2.0, read=4.0, retry_after=1, backoff=0.2, retries=1)
+# `_read` handles a 404 for the Lease. Any other 404 means that the namespace is missing.
+PERMANENT_STATUSES = (401, 403, 404)
 CONFLICT = 409
 _TOO_SLOW = "the renewal took too long, because this machine or the API server is slow"
 
@@ -126,20 +128,17 @@ class Leader:
             self._renewed_at = start if self._attempt() else None
         except (StatusError, ClusterError) as error:
             self.problem = str(error)
-            status = error.status if isinstance(error, StatusError) else 0
             self.cause = (
-                f"the API server answers HTTP {status}"
-                if status
+                f"the API server answers HTTP {error.status}"
+                if isinstance(error, StatusError)
                 else "the API server gives no usable answer"
             )
             # After a second conflict, someone else writes the Lease and may hold it.
-            if self.held and status != CONFLICT:
+            is_contested = isinstance(error, StatusError) and error.status == CONFLICT
+            if self.held and not is_contested:
                 return True
             self._renewed_at = None
-            if status in self._remedies:
-                raise ClusterError(
-                    f"cannot hold {self}: {error} (HTTP {status}); {self._remedies[status]}"
-                ) from error
+            self._raise_if_permanent(error)
             return False
         held = self.held
         # The answer may have come so late that the next renewal is already overdue.
@@ -159,7 +158,7 @@ class Leader:
             # Another contender may hold the Lease by now, and that Lease must stay.
             lease = self._read()
             if lease and lease.holder == self.identity:
-                self._send("PUT", self._path, lease, "")
+                self._replace(lease, "")
         except (StatusError, ClusterError) as error:
             self.problem = str(error)
 
@@ -176,12 +175,11 @@ class Leader:
     def _acquire(self) -> bool:
         lease = self._read()
         if lease is None:
-            metadata = {"namespace": self.namespace, "name": self.name}
-            self._send("POST", self._collection, _Lease(metadata, {}), self.identity)
+            self._create()
         elif self._is_taken(lease):
             return False
         else:
-            self._send("PUT", self._path, lease, self.identity)
+            self._replace(lease, self.identity)
         return True
 
     def _read(self) -> _Lease | None:
@@ -204,6 +202,13 @@ class Leader:
             return False
         duration = integer(lease.spec.get("leaseDurationSeconds")) or self.times.lease_duration
         return self.clock() <= self._record_since + duration
+
+    def _create(self) -> None:
+        metadata = {"namespace": self.namespace, "name": self.name}
+        self._send("POST", self._collection, _Lease(metadata, {}), self.identity)
+
+    def _replace(self, lease: _Lease, holder: str) -> None:
+        self._send("PUT", self._path, lease, holder)
 
     def _send(self, method: str, path: str, old: _Lease, holder: str) -> None:
         # The metadata include the resource version that was read. If the Lease has changed since,
@@ -239,16 +244,25 @@ class Leader:
             )
         return spec
 
-    @property
-    def _remedies(self) -> dict[int, str]:
-        """What an operator has to do, for each status that will not pass by itself."""
-        return {
-            401: "the API server rejects the credentials: renew them",
-            403: "grant get, create and update on leases of coordination.k8s.io in namespace"
-            f" {self.namespace} to the account that runs pic",
-            # `_read` handles a 404 for the Lease. Any other means that the namespace is missing.
-            404: f"create namespace {self.namespace}, or name another one with --lease-namespace",
-        }
+    def _raise_if_permanent(self, error: StatusError | ClusterError) -> None:
+        if isinstance(error, StatusError) and error.status in PERMANENT_STATUSES:
+            raise ClusterError(
+                f"cannot hold {self}: {error} (HTTP {error.status}); {self._remedy(error.status)}"
+            ) from error
+
+    def _remedy(self, status: int) -> str:
+        match status:
+            case 401:
+                return "the API server rejects the credentials: renew them"
+            case 403:
+                return (
+                    "grant get, create and update on leases of coordination.k8s.io in namespace"
+                    f" {self.namespace} to the account that runs pic"
+                )
+            case _:
+                return (
+                    f"create namespace {self.namespace}, or name another one with --lease-namespace"
+                )
 
     def __str__(self) -> str:
         return f"Lease {self.namespace}/{self.name}"

@@ -98,7 +98,7 @@ class Loop:
     state: ScheduleState = field(default_factory=ScheduleState)
 
     def __post_init__(self) -> None:
-        """Give the alarms and the journal the log of the loop."""
+        """Set what the loop keeps between its turns, as it is before the first one."""
         self._leading: bool | None = None
         self._lease_problem = ""
         self._has_planned = False

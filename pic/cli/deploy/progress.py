@@ -58,8 +58,9 @@ class Progress:
             urn: it for urn, it in outcome.running.items() if host_of(urn) not in outcome.waits
         }
         self._say_once(causes)
-        waits = _waits(unexplained, most=1) or causes[-1:] * bool(outcome.running)
-        line = ", ".join([*[count] * bool(total), *(waits[:1] or ["waiting for Pulumi"])])
+        line = _what_is_awaited(unexplained, causes if outcome.running else [])
+        if total:
+            line = f"{count}, {line}"
         if self.options.quiet or logs.progress(line):
             return
         if total:
@@ -91,6 +92,15 @@ class Progress:
         hosts = (changes.created, changes.updated, changes.removed, changes.moved)
         records = (changes.records.created, changes.records.updated, changes.records.removed)
         self.total = sum(map(len, (*hosts, *records)))
+
+
+def _what_is_awaited(unexplained: Mapping[str, str], causes: list[str]) -> str:
+    """Name what the run waits for: a running step, else the last cause of a wait, else Pulumi."""
+    if waits := _waits(unexplained, most=1):
+        return waits[0]
+    if causes:
+        return causes[-1]
+    return "waiting for Pulumi"
 
 
 def _waits(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:

@@ -115,12 +115,7 @@ class Statuses:
         common = frozenset.intersection(*(frozenset(it.addresses) for it in gateways.values()))
         if not common:
             raise NoAddressError(f"{titles} serve {host} at different addresses")
-        # A Gateway belongs to the platform if the cluster has only one tenant, if `pic:gateways`
-        # names it, or if it is outside the route's namespace.
-        is_trusted = self._settings.tenants is Tenants.ONE or any(
-            self._is_named_in_settings(it) or it.source.namespace != route.namespace
-            for it in gateways.values()
-        )
+        is_trusted = any(self._is_of_platform(it, route) for it in gateways.values())
         trusted = common if is_trusted else frozenset()
         return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
 
@@ -140,6 +135,16 @@ class Statuses:
         # A Gateway in `pic:gateways` may have no address, because only the tunnel leads to it.
         local = [it for it in serving if it.addresses or not self._is_named_in_settings(it)]
         return {it.source.about.title: it for it in local or serving}
+
+    def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
+        """Say whether a Gateway belongs to the platform. A tenant's own could claim any address.
+
+        It does if the cluster has only one tenant, if `pic:gateways` names it, or if it is outside
+        the route's namespace.
+        """
+        if self._settings.tenants is Tenants.ONE or self._is_named_in_settings(gateway):
+            return True
+        return gateway.source.namespace != route.namespace
 
     def _is_named_in_settings(self, gateway: Gateway) -> bool:
         """Say whether `pic:gateways` has a Gateway's exact name.

@@ -361,25 +361,37 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
     snapshot = request.snapshot
     if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
         return
-    about = Ref("Pi-hole", "", request.settings.pihole_url)
-    registered = {name: it.ip for name, it in memory.stored.records.items() if not it.gone}
+    _report_edited(request, snapshot.records, notices)
+    live = {record_id(record) for record in snapshot.records}
+    entries = memory.stored.records
+    # The register is written first, so it also has the records that Pi-hole then rejected.
+    failed = snapshot.failures.get(memory.ownership.stack, {})
+    remembered = [
+        name for name in map(record_id, planned) if name in entries and name not in failed
+    ]
+    lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
+    if lost:
+        shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
+        message = f"Pi-hole lacks {len(lost)} of the records that pic created: {shown}"
+        about = Ref("Pi-hole", "", request.settings.pihole_url)
+        notices.put(Notice(Reason.RECORDS_LOST, about, message))
 
-    # A line has one address and its names. Once a user adds a name, pic no longer manages it.
-    shared = (it for it in snapshot.records if not it.alone and it.maker is Maker.UNKNOWN)
-    edited = {record_id(it) for it in shared if registered.get(record_id(it)) == it.ip}
-    edited -= {record_id(it) for it in snapshot.records if it.ours}
-    if edited:
+
+def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
+    """Report pic's records whose line in Pi-hole now has a name that a user has added.
+
+    A line has one address and its names. After such an edit, pic no longer manages the record.
+    """
+    ours = {record_id(it) for it in live if it.ours}
+    registered = {
+        (it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone
+    }
+    shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
+    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in registered} - ours:
         message = (
             f"the line of {markers.listed(edited)} was edited in Pi-hole, so pic no longer changes"
             " or deletes it. Delete the line, put your own names on another line, and"
             f" {wording.step(Deploy())}"
         )
+        about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))
-
-    # The register is written first, so it also has the records that Pi-hole then rejected.
-    failed = snapshot.failures.get(memory.ownership.stack, {})
-    missing = set(registered).difference(map(record_id, snapshot.records), failed)
-    if lost := sorted(name for name in map(record_id, planned) if name in missing):
-        shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
-        message = f"Pi-hole lacks {len(lost)} of the records that pic created: {shown}"
-        notices.put(Notice(Reason.RECORDS_LOST, about, message))

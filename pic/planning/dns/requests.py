@@ -6,7 +6,7 @@ every client to itself, and a record of the name of the Pi-hole takes its web in
 """
 
 import ipaddress
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from functools import lru_cache
@@ -15,7 +15,7 @@ from typing import NamedTuple
 from pic.core import lists, wording
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.ingress import Ingress, managed_hosts
+from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Family, LiveRecord, Snapshot
@@ -80,21 +80,14 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
         Which of `hosts` and `target-ip` are misspelt; empty unless `registered` is true.
     """
     misspelt: set[str] = set()
-    for key in sorted(ingress.annotations):
-        if (name := meant(key)) is None:
-            continue
+    for key, name in _with_meant_names(ingress.annotations, meant):
         effect = ""
         if registered and name in _HOSTS_AND_TARGET_IP:
             misspelt.add(name)
             effect = f" Until it is corrected, {HELD}"
-        hint = f"after {PREFIX}, pic knows {', '.join(NAMES)}"
-        if name:
-            hint = f"did you mean {PREFIX}{name}?"
-        message = f"{key[:MOST_SHOWN]} is not a known annotation; {hint}{effect}"
+        message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
         _report(ingress, notices, message)
-    for key in sorted(ingress.labels):
-        if (name := label_meant(key)) is None:
-            continue
+    for key, name in _with_meant_names(ingress.labels, label_meant):
         message = (
             f"label {key[:MOST_SHOWN]} has no effect. Write it as the annotation {PREFIX}{name}"
         )
@@ -113,6 +106,26 @@ def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
 def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
     """Log a notice about an unknown annotation."""
     notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
+
+
+def _with_meant_names(
+    keys: Iterable[str], meant_name: Callable[[str], str | None]
+) -> Iterator[tuple[str, str]]:
+    """Yield each mistaken key with the annotation that it stands for, sorted by key.
+
+    `meant_name` returns the name of that annotation, or None for a key that is no mistake.
+    """
+    for key in sorted(keys):
+        name = meant_name(key)
+        if name is not None:
+            yield key, name
+
+
+def _hint(name: str) -> str:
+    """Return the advice for a misspelt key: the annotation `name`, or all known ones."""
+    if name:
+        return f"did you mean {PREFIX}{name}?"
+    return f"after {PREFIX}, pic knows {', '.join(NAMES)}"
 
 
 def _nearest(name: str) -> str:
@@ -177,6 +190,19 @@ class DnsRequest:
     problem: Problem | None = None
     status: ProxyAddresses | None = None
 
+    @property
+    def owner(self) -> Owner:
+        """The Ingress, as the owner of a record."""
+        return self.ingress.owner
+
+    @property
+    def acceptable(self) -> tuple[str, ...] | None:
+        """The addresses that a live record may have to satisfy this request; None if unreadable.
+
+        These are all addresses of the proxy, unless an annotation or a setting names the addresses.
+        """
+        return self.status.listed if self.status else self.addresses
+
     def preferring(self, preferred: Collection[str]) -> "DnsRequest":
         """Return the request with the `preferred` addresses, as far as its proxy has them.
 
@@ -233,9 +259,7 @@ def annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedReque
     addresses: dict[str, list[tuple[str, ...] | None]] = {}
     for request in requests_of_all(snapshot, settings, NoticeLog()).requests:
         if request.host in annotated or not settings.pihole_annotate:
-            # Any address of the proxy will do, unless an annotation or a setting names addresses.
-            acceptable = request.status.listed if request.status else request.addresses
-            addresses.setdefault(request.host, []).append(acceptable)
+            addresses.setdefault(request.host, []).append(request.acceptable)
     return AnnotatedRequests(addresses)
 
 

@@ -142,13 +142,15 @@ class Accountant:
         # A change of the host waits for an approval.
         if held_change := self._held.get(host):
             return HostFate(host, Ending.HELD, held_change.stop)
+        if resource is None:
+            return HostFate(host, Ending.REFUSED, obstacle)
         # The host stays as it is live because of a problem, and waits for no approval.
-        if resource and resource.held:
+        if resource.held:
             return HostFate(host, Ending.HELD, obstacle, is_kept=True)
-        # The host may be planned for other Ingresses only, as while this one is being deleted.
-        if resource and ingress.owner in resource.owners:
-            return HostFate(host, Ending.EXPOSED)
-        return HostFate(host, Ending.REFUSED, obstacle)
+        # The host is planned for other Ingresses only, for example while this one is being deleted.
+        if ingress.owner not in resource.owners:
+            return HostFate(host, Ending.REFUSED, obstacle)
+        return HostFate(host, Ending.EXPOSED)
 
 
 def _account_from_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> SourceAccount:

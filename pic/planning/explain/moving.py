@@ -11,7 +11,7 @@ from typing import NamedTuple
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.ingress import Ingress, Key, PathType
+from pic.model.ingress import Ingress, PathType
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway import claiming
@@ -130,8 +130,8 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
     migrations = [mover.migration(it, protected_hosts) for it in parsed_sources]
     migrations += _of_services(snapshot, controller)
     ordered = sorted(migrations, key=lambda it: (it.namespace, it.name, it.kind))
-    others = sum(it.kind != names.SERVICE and not mover.is_moving(it) for it in sources)
-    return Moves(controller, tuple(ordered), others, _class_for_pic(settings))
+    others = [it for it in sources if it.kind != names.SERVICE and not mover.is_moving(it)]
+    return Moves(controller, tuple(ordered), len(others), _class_for_pic(settings))
 
 
 def _class_for_pic(settings: Settings) -> str:
@@ -149,6 +149,18 @@ def _class_for_pic(settings: Settings) -> str:
 def is_pattern(class_name: str) -> bool:
     """Say whether an entry of pic:ingressClasses stands for several classes."""
     return "*" in class_name or "?" in class_name
+
+
+def _belongs(source: Ingress, controller: Controller) -> bool:
+    """Say whether a source has a class of another controller, or one of its annotations."""
+    # cert-manager and ingress-nginx make more Ingresses for a host. They do not move.
+    if selection.ignored(source):
+        return False
+    name = selection.class_of(source)
+    has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
+    # The annotations of the source, and the protections in its fields and on its backends.
+    keys = (*source.annotations, *(it.key for it in source.foreign_protections))
+    return (has_class and source.kind in controller.kinds) or _has_annotation_of(keys, controller)
 
 
 def _has_annotation_of(keys: Iterable[str], controller: Controller) -> bool:
@@ -197,19 +209,10 @@ class _Mover:
         Its class or its annotations show that. For a source without a class, an annotation on one
         of its backend Services is enough.
         """
-        # cert-manager and ingress-nginx make more Ingresses for a host. They do not move.
-        if selection.ignored(source):
-            return False
-        controller = self._controller
-        class_name = selection.class_of(source)
-        # The annotations of the source, and the protections in its fields and on its backends.
-        keys = (*source.annotations, *(it.key for it in source.foreign_protections))
-        if _has_annotation_of(keys, controller):
+        if _belongs(source, self._controller):
             return True
-        return source.kind in controller.kinds and (
-            any(fnmatchcase(class_name, pattern) for pattern in controller.classes)
-            or (not class_name and any(self._of_backends(source)))
-        )
+        is_candidate = source.kind in self._controller.kinds and not selection.ignored(source)
+        return is_candidate and not selection.class_of(source) and any(self._of_backends(source))
 
     def _of_backends(self, source: Ingress) -> Iterator[ForeignAnnotation]:
         """Yield the other controller's annotations on a source's backend Services.
@@ -260,7 +263,9 @@ class _Mover:
                 )
             yield _ParsedSource(source, options)
 
-    def migration(self, parsed: _ParsedSource, protected_hosts: Collection[Key]) -> Migration:
+    def migration(
+        self, parsed: _ParsedSource, protected_hosts: Collection[tuple[str, str]]
+    ) -> Migration:
         """Return what changes for a source if it moves from the other controller to pic.
 
         `protected_hosts` has the namespace and name of each host that some source protects under
@@ -270,7 +275,7 @@ class _Mover:
         on_source = foreign_annotations.read(source.annotations)
         # Protections also come from backends, from the controller's defaults and from Gateways.
         found = (*on_source, *foreign_annotations.implied(source, on_source, self._controller))
-        found += tuple(_gateway_protections(options, found))
+        found += tuple(_gateway_protection(key) for key in _further_protections(options, found))
         problems = (*options.problems, *annotations.yaml_problems(source))
         messages = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
         hosts = () if source.kind == names.SERVICE else source.hosts
@@ -293,7 +298,7 @@ class _Mover:
         self,
         parsed: _ParsedSource,
         found: Sequence[ForeignAnnotation],
-        protected_hosts: Collection[Key],
+        protected_hosts: Collection[tuple[str, str]],
     ) -> str:
         """Return why the move to pic does not make a source's hosts public; empty if it may.
 
@@ -319,16 +324,20 @@ class _Mover:
         )
 
 
-def _gateway_protections(
-    options: IngressOptions, found: Iterable[ForeignAnnotation]
-) -> Iterator[ForeignAnnotation]:
-    """Yield the protections at a route's Gateway: those in `options` that `found` does not have."""
+def _further_protections(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list[str]:
+    """Return the keys of the foreign protections in `options` that `found` does not have.
+
+    These are the protections that a route has at its Gateway.
+    """
     known = {it.key for it in found}
-    for key in map(str, options.foreign_protection):
-        if key not in known:
-            row = AnnotationRow(key, Topic.GATEWAY, "protects the route at its Gateway")
-            # `UNLISTED` stands for a controller that pic has no table for.
-            yield ForeignAnnotation(peers.UNLISTED, row, AnnotationEffect.PROTECTS)
+    return [key for key in map(str, options.foreign_protection) if key not in known]
+
+
+def _gateway_protection(key: str) -> ForeignAnnotation:
+    """Return a protection at a route's Gateway as a foreign annotation, for the report."""
+    row = AnnotationRow(key, Topic.GATEWAY, "protects the route at its Gateway")
+    # `UNLISTED` stands for a controller that pic has no table for.
+    return ForeignAnnotation(peers.UNLISTED, row, AnnotationEffect.PROTECTS)
 
 
 def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:

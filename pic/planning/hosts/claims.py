@@ -434,22 +434,25 @@ class ClaimReader:
             host = self._host(ingress, rule)
             if host is None:
                 continue
-            paths = []
-            for path in rule.paths:
-                if is_solver_path(path):
-                    message = (
-                        f"{shown_path(path)} serves a challenge of cert-manager, so pic leaves it"
-                        " out"
-                    )
-                    self.notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
-                else:
-                    paths.append(path)
+            paths = self._without_solvers(ingress, host, rule)
             # A rule that has only the path of a cert-manager challenge does not claim its host.
             if paths or not rule.paths:
                 by_host[host] += paths
         if not ingress.rules:
             self._refuse(ingress, "", _no_rules(ingress))
         return by_host
+
+    def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
+        """Return the paths of a rule, except those for a challenge of cert-manager."""
+        others = []
+        for path in rule.paths:
+            if is_solver_path(path):
+                written = shown_path(path)
+                message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
+                self.notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
+            else:
+                others.append(path)
+        return others
 
     def _host(self, ingress: Ingress, rule: Rule) -> str | None:
         """Return the normalised host of a rule. Refuse an unusable host, and return None."""

@@ -191,22 +191,21 @@ class Follower:
     def run(self) -> None:
         """Follow the collection until `stop` is called."""
         while not self._stopping.is_set():
-            try:
-                if self._version:
-                    self._watch()
-                else:
-                    self._list()
-            except (StatusError, ClusterError, MalformedError) as error:
-                self._handle(error)
+            self._attempt(self._watch if self._version else self._list)
+
+    def _attempt(self, step: Callable[[], None]) -> None:
+        try:
+            step()
+        except (StatusError, ClusterError, MalformedError) as error:
+            self._handle(error)
 
     def _handle(self, error: Exception) -> None:
         self._failures += 1
-        is_gone = isinstance(error, StatusError) and error.status == GONE
-        if is_gone or self._failures % RELIST_AFTER == 0:
+        if _status(error) == GONE or self._failures % RELIST_AFTER == 0:
             self._version = ""
         # 410 is part of normal operation: the API server keeps the changes of a few minutes only.
         # So it is not a problem to report, and the first one needs no pause.
-        if not is_gone:
+        if _status(error) != GONE:
             self._report(error)
         elif self._failures == 1:
             return
@@ -218,9 +217,13 @@ class Follower:
         is_normal = isinstance(error, ClusterError) and self._failures == 1
         if not is_normal and not self._stopping.is_set():
             self._store.mark_unsynced(self.listing)
-            if isinstance(error, StatusError):
-                error = listing_error(self.listing, "watch" if self._version else "list", error)
-            self._problems.report(self.listing, str(error))
+            self._problems.report(self.listing, self._message(error))
+
+    def _message(self, error: Exception) -> str:
+        if isinstance(error, StatusError):
+            verb = "watch" if self._version else "list"
+            return str(listing_error(self.listing, verb, error))
+        return str(error)
 
     def _read_neighbours(self) -> dict[str, str]:
         if self.settings is None or not neighbours.are_possible(self.settings):
@@ -308,8 +311,7 @@ class Follower:
                 self._store.record_contact()
             case "ERROR":
                 # A version can also expire during a watch, which has answered with 200 by then.
-                code = integer(raw.get("code")) or 500
-                raise StatusError(code, text(raw.get("message")) or "no reason given")
+                _raise(raw)
             case other:
                 raise MalformedError(f"watching {self.listing} gave {text(other)!r}, not an event")
         # Only now, so that the next watch repeats an event that could not be stored.
@@ -318,3 +320,13 @@ class Follower:
 
     def _pack(self, raw: Raw) -> bytes:
         return pack(self.listing.kind.name, raw)
+
+
+def _raise(raw: Raw) -> None:
+    """Raise the Status object of an ERROR event."""
+    code = integer(raw.get("code")) or 500
+    raise StatusError(code, text(raw.get("message")) or "no reason given")
+
+
+def _status(error: Exception) -> int:
+    return error.status if isinstance(error, StatusError) else 0

@@ -82,25 +82,36 @@ def of(context: RunContext) -> Findings:
     lives = list(Inventory(context.snapshot.live, context.memory).ours)
     rows = published_status.report(context).rows
     remembered = _remembered(lives)
-    existing = context.snapshot.sources_by_key()
-    owners = {it.host: it.sources for it in lives}
-    owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
+    sources = _Sources(context, lives)
     risks = {}
     for row in rows:
         if problems := row.risks:
             is_certain = any(it.risk is Risk.NOT_IN_FORCE for it in problems)
-            sources = {it.about.key for it in owners.get(row.host, ())}
-            sources |= {it.key for it in context.log.desired.behind_proxy.get(row.host, ())}
             risks[row.host] = ProtectionFault(
                 Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,
                 "; ".join(it.text for it in problems),
-                tuple(existing[key].owner for key in sorted(sources) if key in existing),
+                sources.of(row.host),
                 remembered.get(row.host, frozenset()),
             )
     errors = frozenset(row.host for row in rows if row.readiness is ReadyState.ERROR)
     changing = context.changes.names & {*errors, *risks}
     audit = _progress(context, lives) if context.snapshot.schema.partial_list else None
     return Findings(risks, errors, changing, remembered, audit, invalid_values=values)
+
+
+class _Sources:
+    """Finds the objects of the cluster that ask for a host."""
+
+    def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
+        self._existing = context.snapshot.sources_by_key()
+        self._behind_proxy = context.log.desired.behind_proxy
+        self._owners = {it.host: it.sources for it in lives}
+        self._owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
+
+    def of(self, host: str) -> tuple[Owner, ...]:
+        keys = {it.about.key for it in self._owners.get(host, ())}
+        keys |= {it.key for it in self._behind_proxy.get(host, ())}
+        return tuple(self._existing[key].owner for key in sorted(keys) if key in self._existing)
 
 
 def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:

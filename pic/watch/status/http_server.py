@@ -14,7 +14,7 @@ from contextlib import contextmanager, suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import NamedTuple, cast
+from typing import IO, NamedTuple, cast
 
 from pic.core.errors import SettingsError
 
@@ -51,11 +51,7 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
     Raises:
         SettingsError: The address cannot be used.
     """
-    try:
-        server = _Server(address, pages, seconds)
-    except (OSError, OverflowError) as error:
-        host, port = address
-        raise SettingsError([f"cannot listen on {host or '*'}:{port}: {error}"]) from error
+    server = _bind(address, pages, seconds)
     thread = threading.Thread(
         target=server.serve_forever, args=(POLL_SECONDS,), name="web", daemon=True
     )
@@ -67,6 +63,14 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
         thread.join()
         server.shut_connections(older_than=0.0)
         server.server_close()  # waits for the threads of the connections
+
+
+def _bind(address: tuple[str, int], pages: Pages, seconds: float) -> "_Server":
+    try:
+        return _Server(address, pages, seconds)
+    except (OSError, OverflowError) as error:
+        host, port = address
+        raise SettingsError([f"cannot listen on {host or '*'}:{port}: {error}"]) from error
 
 
 class _Server(ThreadingHTTPServer):
@@ -126,6 +130,10 @@ class _Server(ThreadingHTTPServer):
         """Log nothing when a client disconnects."""
 
 
+def _opened(body: bytes | Path) -> IO[bytes]:
+    return body.open("rb") if isinstance(body, Path) else io.BytesIO(body)
+
+
 class _Handler(BaseHTTPRequestHandler):
     """Answers one request per connection, as HTTP/1.0 does."""
 
@@ -154,7 +162,7 @@ class _Handler(BaseHTTPRequestHandler):
         if page.status == HTTPStatus.METHOD_NOT_ALLOWED:
             self.send_header("Allow", ", ".join(ALLOWED_METHODS))
         self.send_header("Content-Type", page.content_type)
-        with page.body.open("rb") if isinstance(page.body, Path) else io.BytesIO(page.body) as body:
+        with _opened(page.body) as body:
             self.send_header("Content-Length", str(body.seek(0, io.SEEK_END)))
             self.end_headers()
             body.seek(0)

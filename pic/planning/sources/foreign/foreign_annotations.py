@@ -284,7 +284,10 @@ def find(key: str) -> _Match | None:
         match = open_ended[start]
     else:
         return _guessed(key)
-    return match and (match[0], replace(match[1], key=key))
+    if match is None:
+        return None
+    controller, row = match
+    return controller, replace(row, key=key)
 
 
 def has_row(controller: Controller, key: str) -> bool:

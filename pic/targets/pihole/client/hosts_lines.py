@@ -12,7 +12,7 @@ only for an edit that says so. Every other line is foreign, and stays as it is, 
 
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
 
 from pic.core import wording
@@ -133,17 +133,29 @@ def rules_for(cluster_id: str, stack_id: str, *, take_over: TakeOver = TakeOver.
 
 def records(lines: Sequence[str], rules: Rules) -> tuple[LiveRecord, ...]:
     """Return each name and address of the lines once, sorted."""
-    unique = set()
-    for text in lines:
-        if line := parse(text):
-            legacy = rules.is_legacy(text)
-            ours = legacy or rules.is_ours(text)
-            maker = Maker.UNKNOWN if legacy else rules.maker(line)
-            alone = ours or len(line.names) == 1
-            stack_id = _stack_id(line) if maker else ""
-            for name in line.names:
-                unique.add(LiveRecord(name, line.ip, ours, alone, legacy, maker, stack_id=stack_id))
+    unique = {
+        record for text in lines if (line := parse(text)) for record in _records(text, line, rules)
+    }
     return tuple(sorted(unique, key=_record_order))
+
+
+def _records(text: str, line: Line, rules: Rules) -> Iterator[LiveRecord]:
+    """Yield a record for each name in one line. `text` is that line as Pi-hole has it."""
+    legacy = rules.is_legacy(text)
+    ours = legacy or rules.is_ours(text)
+    maker = Maker.UNKNOWN if legacy else rules.maker(line)
+    alone = ours or len(line.names) == 1
+    stack_id = _stack_id(line) if maker else ""
+    for name in line.names:
+        yield LiveRecord(
+            host=name,
+            ip=line.ip,
+            ours=ours,
+            alone=alone,
+            legacy=legacy,
+            maker=maker,
+            stack_id=stack_id,
+        )
 
 
 def _stack_id(line: Line) -> str:

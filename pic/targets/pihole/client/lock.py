@@ -58,16 +58,7 @@ def hold_lock(url: str, timeouts: LockTimeouts | None = None) -> Iterator[None]:
             " path"
         ) from error
     try:
-        # This polls, because a blocking flock has no time limit.
-        end = timeouts.clock() + timeouts.limit
-        while not try_lock(handle):
-            if timeouts.clock() >= end:
-                raise PiholeError(
-                    f"another pic on this machine has worked with {url} for more than"
-                    f" {timeouts.limit:g} s: wait until it ends, then run pic again",
-                    retry_after=int(timeouts.limit),
-                )
-            timeouts.sleep(timeouts.interval)
+        _acquire(handle, url, timeouts)
         yield
     finally:
         os.close(handle)
@@ -89,3 +80,16 @@ def _open(path: Path) -> int:
     handle = os.open(path, reading | os.O_CREAT, _MODE)
     os.fchmod(handle, _MODE)  # undoes a umask that would keep other users from reading the file
     return handle
+
+
+def _acquire(handle: int, url: str, timeouts: LockTimeouts) -> None:
+    # This polls, because a blocking flock has no time limit.
+    end = timeouts.clock() + timeouts.limit
+    while not try_lock(handle):
+        if timeouts.clock() >= end:
+            raise PiholeError(
+                f"another pic on this machine has worked with {url} for more than"
+                f" {timeouts.limit:g} s: wait until it ends, then run pic again",
+                retry_after=int(timeouts.limit),
+            )
+        timeouts.sleep(timeouts.interval)
