@@ -27,7 +27,7 @@ _PACKED = "packed"
 def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """Return the data of a bucket with these entries."""
     entries = sorted(entries, key=lambda it: it.host)
-    readable = _data(_head(bucket), entries)
+    readable = _config_map_data(_head_value(bucket), entries)
     if size(readable) <= _MOST_READABLE:
         return readable
     # Roles and users stay readable: a run looks for them to decide what it asks Pangolin for.
@@ -36,17 +36,17 @@ def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
         for it in entries
         if isinstance(it, HostEntry) and (it.access.emails or it.access.rules)
     }
-    whole = encoded(lists).encode()
-    if not lists or len(whole) > MOST_UNPACKED:
+    lists_json = encoded(lists).encode()
+    if not lists or len(lists_json) > MOST_UNPACKED:
         return readable
-    short = (
+    without_lists = (
         replace(it, access=replace(it.access, emails=None, rules=None))
         if isinstance(it, HostEntry) and it.host in lists
         else it
         for it in entries
     )
-    packed = base64.b64encode(zlib.compress(whole)).decode()
-    return _data({**_head(bucket), _PACKED: packed}, short)
+    packed = base64.b64encode(zlib.compress(lists_json)).decode()
+    return _config_map_data({**_head_value(bucket), _PACKED: packed}, without_lists)
 
 
 def unpacked(head: Raw) -> Raw:
@@ -59,12 +59,13 @@ def unpacked(head: Raw) -> Raw:
         return {}
     stream = zlib.decompressobj()
     try:
-        whole = stream.decompress(base64.b64decode(text(head[_PACKED])), MOST_UNPACKED + 1)
+        compressed = base64.b64decode(text(head[_PACKED]))
+        lists_json = stream.decompress(compressed, max_length=MOST_UNPACKED + 1)
     except zlib.error as error:
         raise MalformedError("the packed lists are damaged") from error
     if not stream.eof:
         raise MalformedError("the packed lists are incomplete, or too long")
-    return mapping(json.loads(whole), _PACKED)
+    return mapping(json.loads(lists_json), _PACKED)
 
 
 def size(content: Mapping[str, str]) -> int:
@@ -72,14 +73,15 @@ def size(content: Mapping[str, str]) -> int:
     return sum(len(key) + len(value) for key, value in content.items())
 
 
-def _data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
+def _config_map_data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
     values: dict[str, dict[str, object]] = {}
     for entry in entries:
         value = values.setdefault(entry.host, {})
         if isinstance(entry, HostEntry):
             value.update(_host_value(entry))
         else:
-            value[entry.record.rpartition("/")[2]] = _record_value(entry)
+            record_type = entry.record.rpartition("/")[2]
+            value[record_type] = _record_value(entry)
     # The name of a port has a colon, which no key may have.
     by_key = {host.replace(":", "_"): encoded(value) for host, value in values.items()}
     return {HEAD: encoded(head), **by_key}
@@ -96,17 +98,19 @@ def usual_name(namespace: str, source: str, host: str) -> str:
     return names.object_name(namespace, source.partition("/")[2], host)
 
 
-def _head(bucket: Bucket) -> dict[str, object]:
-    return _present(
+def _head_value(bucket: Bucket) -> dict[str, object]:
+    return _without_empty(
         stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial, pihole=bucket.pihole
     )
 
 
 def _host_value(entry: HostEntry) -> dict[str, object]:
     usual = usual_name(entry.namespace, entry.source, entry.host)
-    move = entry.last_move
+    last_move = None
+    if move := entry.last_move:
+        last_move = {"namespace": move.namespace, "backends": " ".join(move.backends)}
     # The namespace says that the value has a host, so it is there even if it is unknown.
-    return {"namespace": entry.namespace} | _present(
+    return {"namespace": entry.namespace} | _without_empty(
         name="" if entry.name == usual else entry.name,
         source=entry.source,
         tunnel=entry.tunnel,
@@ -117,9 +121,9 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         tenants=" ".join(entry.tenants),
         shared=" ".join(entry.shared),
         gateways=" ".join(entry.gateways),
-        lastMove=move and {"namespace": move.namespace, "backends": " ".join(move.backends)},
+        lastMove=last_move,
         held=" ".join(entry.held),
-        proxy=entry.proxy and _proxy_value(entry.proxy),
+        proxy=_proxy_value(entry.proxy) if entry.proxy else None,
         movedFrom=entry.moved_from,
         formerUid=entry.former_uid,
         access=access.as_stored(entry.access),
@@ -136,7 +140,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
 
 
 def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
-    return _present(
+    return _without_empty(
         address=proxy.address,
         logins=proxy.logins,
         filters=proxy.filters,
@@ -150,7 +154,7 @@ def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
 
 
 def _record_value(entry: RecordEntry) -> dict[str, object]:
-    return _present(
+    return _without_empty(
         ip=entry.ip,
         proxy=entry.proxy,
         namespace=entry.namespace,
@@ -163,7 +167,7 @@ def _record_value(entry: RecordEntry) -> dict[str, object]:
     )
 
 
-def _present(**fields: object) -> dict[str, object]:
+def _without_empty(**fields: object) -> dict[str, object]:
     return {name: value for name, value in fields.items() if value}
 
 

@@ -81,7 +81,7 @@ def object_name(namespace: str, ingress: str, host: str) -> str:
 
     The hash covers the host too, so each host of an Ingress has an object of its own.
     """
-    tail = f"-{_short_hash(f'{namespace}/{ingress}/{host}')}"
+    tail = "-" + _short_hash(f"{namespace}/{ingress}/{host}")
     head = f"pic-{namespace}-{ingress}"
     # A name may not have `.-` in it, which the cut could cause.
     return head[: LONGEST_NAME - len(tail)].rstrip(".-") + tail
@@ -96,7 +96,7 @@ def label_value(text: str) -> str:
     return f"{prefix.strip('-_.') or 'x'}-{_short_hash(text)}"
 
 
-_common_value = lru_cache(maxsize=256)(label_value)
+_cached_label_value = lru_cache(maxsize=256)(label_value)
 
 
 def labels(
@@ -105,8 +105,8 @@ def labels(
     """Return the labels of an object of ours; the one of the stack id only if there is an id."""
     return {
         NAME_LABEL: label_value(ingress),
-        NAMESPACE_LABEL: _common_value(namespace),
-        STACK_LABEL: _common_value(stack),
+        NAMESPACE_LABEL: _cached_label_value(namespace),
+        STACK_LABEL: _cached_label_value(stack),
         **({STACK_ID_LABEL: stack_id} if stack_id else {}),
         UID_LABEL: label_value(uid),
     }
@@ -121,7 +121,9 @@ def api_version(kind: str) -> str:
 
 def source_key(kind: str, namespace: str, name: str) -> tuple[str, str]:
     """Return a key that tells an Ingress from a route of the same name."""
-    return namespace, name if kind == INGRESS else f"{kind}/{name}"
+    if kind == INGRESS:
+        return namespace, name
+    return namespace, f"{kind}/{name}"
 
 
 def is_port_list(key: object) -> bool:
@@ -142,7 +144,7 @@ def register_name(stack: str, bucket: str) -> str:
 def name_of_stack(stack: str, part: str) -> str:
     """Return the name of an object that a stack has for itself: `pic-<stack>-<part>`."""
     tail = f"-{part}"
-    legal = stack if is_object_name(stack) else f"{_short_hash(stack)}"
+    legal = stack if is_object_name(stack) else _short_hash(stack)
     return f"pic-{legal}"[: LONGEST_NAME - len(tail)].rstrip(".-") + tail
 
 
@@ -164,8 +166,10 @@ def bucket_name(digit: str) -> str:
 
 # RFC 1123: letters, digits and hyphens, with no hyphen at either end of a label. RFC 1035: at most
 # 63 characters for each label, and 253 for the whole name as text.
-_PLAIN = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*")
-_ALLOWED = re.compile(r"[a-z0-9.-]")
+_HOST_SYNTAX = re.compile(
+    r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*"
+)
+_HOST_CHARACTER = re.compile(r"[a-z0-9.-]")
 
 
 class UnusableHostError(ValueError):
@@ -229,20 +233,20 @@ def _to_ascii(host: str) -> str:
 
 def _problem(host: str) -> str:
     """Return what is wrong with a lower-case ASCII host; an empty string if it is valid."""
-    plain = _PLAIN.fullmatch(host) is not None
-    if plain and len(host) <= 253 and not host[-1].isdigit():
+    has_host_syntax = _HOST_SYNTAX.fullmatch(host) is not None
+    if has_host_syntax and len(host) <= 253 and not host[-1].isdigit():
         return ""  # Takes almost every host past the slow check for an address.
     # The first match is reported, so the likely cause comes before its consequences: an IPv6
     # address also contains a colon.
-    for applies, problem in (
-        ("*" in host, "wildcards are not supported"),
-        (_is_address(host), "it is an IP address, not a host name"),
-        (":" in host, "it contains a colon; write it without a port"),
-        (len(host) > 253, "it is longer than 253 characters"),
-    ):
-        if applies:
-            return problem
-    return "" if plain else _label_problem(host)
+    if "*" in host:
+        return "wildcards are not supported"
+    if _is_address(host):
+        return "it is an IP address, not a host name"
+    if ":" in host:
+        return "it contains a colon; write it without a port"
+    if len(host) > 253:
+        return "it is longer than 253 characters"
+    return "" if has_host_syntax else _label_problem(host)
 
 
 def _is_address(host: str) -> bool:
@@ -256,19 +260,16 @@ def _is_address(host: str) -> bool:
 
 def _label_problem(host: str) -> str:
     for label in host.split("."):
-        for applies, problem in (
-            (not label, "it contains an empty label"),
-            (len(label) > 63, f"the label {label[:20]}… is longer than 63 characters"),
-            # DNS allows an underscore in a name, but RFC 1123 does not allow it in a host name.
-            ("_" in label, "it contains an underscore"),
-            (
-                label[:1] == "-" or label[-1:] == "-",
-                f"the label {label} begins or ends with a hyphen",
-            ),
-        ):
-            if applies:
-                return problem
-    wrong = next(char for char in host if not _ALLOWED.fullmatch(char))
+        if not label:
+            return "it contains an empty label"
+        if len(label) > 63:
+            return f"the label {label[:20]}… is longer than 63 characters"
+        # DNS allows an underscore in a name, but RFC 1123 does not allow it in a host name.
+        if "_" in label:
+            return "it contains an underscore"
+        if label.startswith("-") or label.endswith("-"):
+            return f"the label {label} begins or ends with a hyphen"
+    wrong = next(char for char in host if not _HOST_CHARACTER.fullmatch(char))
     # Some characters look like others, such as a dot.
     code_point = "" if wrong.isascii() and wrong.isprintable() else f" (U+{ord(wrong):04X})"
     return f"it contains '{visible(wrong)}'{code_point}, which host names do not allow"

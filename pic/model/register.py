@@ -203,9 +203,8 @@ class HostEntry(HostOrPort):
         others = self.unmanaged
         sso = self.sso or others.sso
         blocked = self.block_access or others.blocked
-        return declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled).filled_from(
-            others
-        )
+        policy = declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled)
+        return policy.filled_from(others)
 
     @property
     def key(self) -> tuple[str, str]:
@@ -217,8 +216,12 @@ class HostEntry(HostOrPort):
         """The namespaces that own it; empty if pic knows only where its object is."""
         if self.tenants:
             return self.tenants
+        # The object of a host behind a Gateway is in the Gateway's namespace, whoever owns it.
+        if self.source.startswith(f"{GATEWAY}/"):
+            return ()
         # An entry that was made from the state or from an object has no serial, and no tenants.
-        if self.source.startswith(f"{GATEWAY}/") or not (self.source or self.serial):
+        # Without a source, it does not even show whether the host is behind a Gateway.
+        if not self.source and not self.serial:
             return ()
         return () if INFERRED in self.held else (self.namespace,)
 
@@ -317,7 +320,9 @@ class Register:
     @property
     def parts(self) -> tuple[str, ...]:
         """The digits of its ConfigMaps that could be read."""
-        return (*self.buckets, *((ORGANISATION,) if self.known else ()))
+        if self.known:
+            return (*self.buckets, ORGANISATION)
+        return tuple(self.buckets)
 
     def is_from_elsewhere(self, digit: str, cluster_id: str) -> bool:
         """Say whether a bucket was written in another cluster; False if either id is unknown."""
@@ -375,8 +380,10 @@ def moment(text: str) -> datetime:
         time = datetime.fromisoformat(text)
     except ValueError:
         return datetime.min.replace(tzinfo=UTC)
-    # A later time, which only a hand can have written, could not be added to.
-    return min(_LATEST, time if time.tzinfo else time.replace(tzinfo=UTC))
+    if not time.tzinfo:
+        time = time.replace(tzinfo=UTC)
+    # Someone may have written the year 9999 by hand. Adding a duration to that could overflow.
+    return min(_LATEST, time)
 
 
 def timestamp(time: datetime) -> str:

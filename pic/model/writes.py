@@ -18,7 +18,7 @@ from pic.model.resource_id import ResourceId
 # Earlier releases put it after the name of a host whose change had begun, among the failures.
 BEGUN = "/unconfirmed"
 # Begins the form of an entry whose write the record does not have. It is the form of no plan.
-_UNNOTED = "2-unnoted"
+_UNCONFIRMED_PREFIX = "2-unnoted"
 
 
 @frozen
@@ -51,15 +51,18 @@ NO_WRITES = Writes()
 def hash_marking_unconfirmed(ended: Access) -> str:
     """Return the form by which an entry itself says that it is unconfirmed, and what it ends."""
     parts = access.as_json(ended)
-    return _UNNOTED + (json.dumps(parts, separators=(",", ":")) if parts else "")
+    if not parts:
+        return _UNCONFIRMED_PREFIX
+    return _UNCONFIRMED_PREFIX + json.dumps(parts, separators=(",", ":"))
 
 
 def ended_by(form: str) -> Access | None:
     """Return what such a form ends; None for any other form."""
-    if not form.startswith(_UNNOTED):
+    if not form.startswith(_UNCONFIRMED_PREFIX):
         return None
     with contextlib.suppress(MalformedError, ValueError):
-        return only_empty(mapping(json.loads(form.removeprefix(_UNNOTED)), "form"))
+        parts = json.loads(form.removeprefix(_UNCONFIRMED_PREFIX))
+        return only_empty(mapping(parts, "form"))
     return NO_ACCESS
 
 

@@ -7,11 +7,10 @@ ignored, does not get the host, or no longer asks for it.
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from itertools import compress
 
 from pic.core import wording
 from pic.model import names, serialise
-from pic.model.ingress import Ingress, Key
+from pic.model.ingress import Ingress, Key, Owner
 from pic.model.notices import Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
@@ -43,24 +42,29 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
     lost: dict[str, set[str]] = defaultdict(set)
     # An object that is `going`, which means being deleted, still shows what the host had.
     for live in (*inventory.ours, *inventory.going):
+        resource = hosts.get(live.host)
+        if resource is None:
+            continue
         http = live.spec.http
         entry = request.memory.entry(live.host)
-        if not (resource := hosts.get(live.host)):
-            continue
         if http.sso and not resource.spec.http.sso:
             lost[live.host].add(SSO)
         # No annotation has asked for the block that pic sets during a hold.
         is_for_hold = entry and entry.is_blocked_by_guard and not entry.block_access
         if http.block_access and not (is_for_hold or resource.spec.http.block_access):
             lost[live.host].add(BLOCK)
-    new = [it for it in hosts.values() if it.tenants and not inventory.ours_for(it.host)]
-    by_key = request.snapshot.sources_by_key() if lost or new else {}
+    new_behind_gateway = [
+        it for it in hosts.values() if it.tenants and not inventory.ours_for(it.host)
+    ]
+    if not lost and not new_behind_gateway:
+        return {}
+    sources = request.snapshot.sources_by_key()
     causes = {}
-    for resource in new:
-        routes = (it.about.title for it in with_routes(resource, desired, by_key).owners)
+    for resource in new_behind_gateway:
+        routes = (it.about.title for it in with_routes(resource, desired, sources).owners)
         causes[resource.host] = Cause(f"the host comes from {' and '.join(routes)}")
     for host, lost_names in lost.items():
-        causes[host] = unasked(with_routes(hosts[host], desired, by_key), by_key, lost_names)
+        causes[host] = unasked(with_routes(hosts[host], desired, sources), sources, lost_names)
     return causes
 
 
@@ -123,15 +127,18 @@ class _RemovalReasons:
 
     def record_reason(self, host: str, entry: RecordEntry | None) -> Cause:
         """Return why a DNS record is not planned, given its entry in the register, if any."""
-        kind, _, name = entry.source.partition("/") if entry else ("", "", "")
-        if entry is None or kind not in names.SOURCE_KINDS:
-            return Cause("no Ingress requests the record")
+        unknown_source = Cause("no Ingress requests the record")
+        if entry is None:
+            return unknown_source
+        kind, _, name = entry.source.partition("/")
+        if kind not in names.SOURCE_KINDS:
+            return unknown_source
         about = Ref(kind, entry.namespace, name)
-        stop = self._refusals.get(about.key, {}).get(host)
-        what = (
-            f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
-        )
-        return self._unlisted_namespace(entry.namespace) or self._of_source(about, what)
+        if stop := self._refusals.get(about.key, {}).get(host):
+            change = f"cannot have the record: {stop.message}"
+        else:
+            change = "no longer requests the record"
+        return self._unlisted_namespace(entry.namespace) or self._of_source(about, change)
 
     def _unlisted_namespace(self, namespace: str) -> Cause | None:
         """Return the cause "`pic:namespaces` does not list it"; None if pic reads the namespace."""
@@ -207,15 +214,13 @@ def unasked(
         for ingress in sources
     )
     # pic does not remember whether a route or its Gateway had asked, so it names both.
-    # The dict is an ordered set of the Gateways from which a route could inherit the annotations.
-    parents = {
-        str(parent): None
-        for source in sources
-        if source.route
-        and any(f"{annotations.PREFIX}{name}" not in source.annotations for name in lost_names)
-        for parent in source.route.parents
-    }
-    inherited = f", and inherits none from {', '.join(parents)}" if parents else ""
+    gateways: list[str] = []
+    for source in sources:
+        if source.route and not all(_has_annotation(source, it) for it in lost_names):
+            gateways.extend(map(str, source.route.parents))
+    if not gateways:
+        return cause
+    inherited = f", and inherits none from {', '.join(dict.fromkeys(gateways))}"
     return Cause(f"{cause.text}{inherited}", cause.origin)
 
 
@@ -232,9 +237,8 @@ def dropped(
     implies a login, and someone may have set a block by hand. Roles and users imply a login too, so
     their annotations are named in place of `sso`.
     """
-    owner, *others = resource.owners or (None,)
-    # The source must be the same as in the entry. `owner.entry` is a name like `Ingress/web`.
-    if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
+    owner = _only_owner_as_registered(resource, entry)
+    if owner is None:
         return ""
     if serialise.is_of_old_release(entry.spec_hash):
         # An old release wrote this entry. It left Pangolin's default login on at new hosts, so the
@@ -247,15 +251,30 @@ def dropped(
     is_implied = entry.login_by_default or access.pass_through.provider or not entry.sso
     if SSO in lost_names and is_implied:
         return ""
-    if any(f"{annotations.PREFIX}{it}" in ingress.annotations for it in lost_names):
+    if any(_has_annotation(ingress, it) for it in lost_names):
         return ""
     # The entry proves that a lock, a role or a user had an annotation.
-    members = list(compress(annotations.MEMBERS, (access.roles, access.users)))
+    members_by_annotation = zip(annotations.MEMBERS, (access.roles, access.users), strict=True)
+    members = [name for name, listed in members_by_annotation if listed]
     if SSO in lost_names and members:
         lost_names = [*members, *(it for it in lost_names if it != SSO)]
     keys = [f"{annotations.PREFIX}{it}" for it in lost_names]
     noun = "annotation" if len(lost_names) == 1 else "annotations"
     return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
+
+
+def _only_owner_as_registered(resource: Resource, entry: HostEntry) -> Owner | None:
+    """Return a host's source if it has only one, and the entry names that source; else None."""
+    if len(resource.owners) != 1:
+        return None
+    owner = resource.owners[0]
+    # `owner.entry` is a name like `Ingress/web`.
+    return owner if (owner.namespace, owner.entry) == (entry.namespace, entry.source) else None
+
+
+def _has_annotation(source: Ingress, name: str) -> bool:
+    """Say whether a source has an annotation of pic, given by its short name, such as `sso`."""
+    return f"{annotations.PREFIX}{name}" in source.annotations
 
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:

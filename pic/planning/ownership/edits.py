@@ -31,7 +31,6 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     if not (deployed_hash and live.is_observed and live.routing.is_read):
         return False
     live_checks = list({it.health for it in live.spec.targets if it.health})
-    # Each health check multiplies the declarations to try.
     if len(live_checks) > _MOST_CHECKS:
         return False
     live_targets = live.spec.targets
@@ -39,12 +38,14 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
         replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it
         for it in live_targets
     ]
-    for variant, declared_checks in product(
-        (without_default_priority, live_targets), product(*map(_possible_declarations, live_checks))
-    ):
+    # Each combination has one possible declaration for each live health check.
+    check_combinations = product(*map(_possible_declarations, live_checks))
+    target_lists = without_default_priority, live_targets
+    for candidates, declared_checks in product(target_lists, check_combinations):
         declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
         targets = [
-            replace(it, health=it.health and declared_by_live_check[it.health]) for it in variant
+            replace(it, health=declared_by_live_check[it.health] if it.health else None)
+            for it in candidates
         ]
         spec = replace(live.spec, targets=tuple(targets), access=entry.access)
         if serialise.spec_hash(spec) == deployed_hash:
@@ -68,9 +69,8 @@ def without_added_members(access: Access, deployed: Access) -> Access:
         live_members = getattr(access, part)
         deployed_members = getattr(deployed, part)
         if live_members and deployed_members:
+            still_live = tuple(it for it in live_members if it in deployed_members)
             # If no deployed member is live any more, keep the deployed list. In the register, an
             # empty list would mean that pic does not manage the list.
-            lists[part.value] = (
-                tuple(it for it in live_members if it in deployed_members) or deployed_members
-            )
+            lists[part.value] = still_live or deployed_members
     return replace(access, **lists)

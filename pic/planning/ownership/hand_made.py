@@ -26,7 +26,7 @@ def in_words(live: LiveResource, memory: Memory) -> list[str]:
         # The whitelist is on, and its addresses are unread or there are none.
         words.append("its whitelist")
     own = entry.access.filled_from(memory.access_to_clear(live.host))
-    return words + _headers(live.headers, own)
+    return words + _headers_in_words(live.headers, own)
 
 
 def access(live: LiveResource, memory: Memory) -> AccessPolicy:
@@ -36,30 +36,33 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     result then has the role Ops and the password. What the key may not list is left out.
     """
     entry = _entry(live, memory)
-    found = live.policy
+    live_policy = live.policy
     # A hold may have copied a login or rules from the dashboard into the entry.
     copied = entry.unmanaged
     has_own_login = entry.sso and not copied.sso
     # A private host always has a login, and a withheld one may have got it for the hold.
-    is_stand_in = entry.withheld and not copied.sso
+    has_login_for_hold = entry.withheld and not copied.sso
     # An unconfirmed write may have failed to remove something that pic had set.
     to_clear = memory.access_to_clear(live.host)
 
-    parts: dict[str, Any] = {lock: "" for lock in found.locks if lock not in entry.access.locks}
-    parts[Part.RULES] = _without(found.rules, entry.own_rules or ())
-    for part in (*MEMBERS, Part.EMAILS):
-        parts[part] = _without(getattr(found, part) or (), getattr(entry.access, part) or ())
-    by_hand = {
-        str(part): value
-        for part, value in parts.items()
-        if value != () and part not in found.unlistable and getattr(to_clear, part) is None
+    parts: dict[str, Any] = {
+        lock: "" for lock in live_policy.locks if lock not in entry.access.locks
     }
+    parts[Part.RULES] = _without(live_policy.rules, entry.own_rules or ())
+    for part in (*MEMBERS, Part.EMAILS):
+        parts[part] = _without(getattr(live_policy, part) or (), getattr(entry.access, part) or ())
+    by_hand: dict[str, Any] = {}
+    for name, value in parts.items():
+        if value == () or name in live_policy.unlistable:
+            continue
+        if getattr(to_clear, name) is None:
+            by_hand[str(name)] = value
     return replace(
         OPEN,
-        sso=found.sso and not (has_own_login or is_stand_in or found.private),
-        links=found.links,
-        clients=found.clients,
-        certificate=found.certificate,
+        sso=live_policy.sso and not (has_own_login or has_login_for_hold or live_policy.private),
+        links=live_policy.links,
+        clients=live_policy.clients,
+        certificate=live_policy.certificate,
         **by_hand,
     )
 
@@ -74,7 +77,7 @@ def _without(values: Iterable[object], own: Sequence[object]) -> tuple[object, .
     return tuple(it for it in values if it not in own)
 
 
-def _headers(live: HeaderNames, own: Access) -> list[str]:
+def _headers_in_words(live: HeaderNames, own: Access) -> list[str]:
     """Return the words for the headers that pic has not set."""
     words = []
     for noun, names, own_lines in (

@@ -75,7 +75,9 @@ class Inventory:
     def _owned(self) -> Mapping[Key, list[LiveResource]]:
         """The live objects by the key of each source that owns them. Few plans need this index."""
         owned = defaultdict(list)
-        for live in (it for it in self._ours_or_adoptable if it.host):
+        for live in self._ours_or_adoptable:
+            if not live.host:
+                continue
             # With pic:ownerReferences false, an object has no `owners`. Its labels still name one
             # source, the oldest.
             source_in_labels = (
@@ -90,17 +92,17 @@ class Inventory:
     @cached_property
     def ours(self) -> tuple[LiveResource, ...]:
         """Every live object of ours, by namespace and name."""
-        return _by_key(self._ours)
+        return _sorted_by_key(self._ours)
 
     @property
     def earlier(self) -> tuple[LiveResource, ...]:
         """Every live object of the stack in `pic:adoptFrom` or named in `pic:takeOver`, sorted."""
-        return _by_key(self._earlier)
+        return _sorted_by_key(self._earlier)
 
     @property
     def going(self) -> tuple[LiveResource, ...]:
         """Every object of ours that Kubernetes is deleting, by namespace and name."""
-        return _by_key(self._going)
+        return _sorted_by_key(self._going)
 
     def going_for(self, host: str) -> list[LiveResource]:
         """Return the objects of ours for a host that Kubernetes is deleting."""
@@ -213,11 +215,12 @@ class Inventory:
         earlier = [live for live in self._earlier.get(host, ()) if live.namespace in namespaces]
         if not self.adopt:
             return earlier
-        return earlier + [
+        of_predecessor = [
             live
             for live in self.predecessors_for(host)
             if (live.namespace, live.labels[names.UID_LABEL]) in owners
         ]
+        return earlier + of_predecessor
 
     def candidates(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
         """Return the objects that show which namespace has a host.
@@ -252,7 +255,7 @@ class Inventory:
         return next((live for live in candidates if live != adopted), None)
 
 
-def _by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:
+def _sorted_by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:
     """Return the objects of all hosts, sorted by namespace and name."""
     lives = (live for same_host in by_host.values() for live in same_host)
     return tuple(sorted(lives, key=_KEY))

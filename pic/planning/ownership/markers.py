@@ -47,11 +47,10 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
     # pic marks an entry as gone before it deletes the record, and the deletion may fail. The state
     # shows which records remain. Without it, a gone entry counts unless another stack has the
     # record.
-    own_record_ids |= (
-        {it.record for it in state.records}
-        if state
-        else entries.keys() - stacks_with_same_id.keys()
-    )
+    if state:
+        own_record_ids |= {it.record for it in state.records}
+    else:
+        own_record_ids |= entries.keys() - stacks_with_same_id.keys()
 
     def with_doubt(record: LiveRecord) -> LiveRecord:
         """Return a record with `doubt` set or cleared, by which registers have the record."""
@@ -80,18 +79,21 @@ def records_of_same_id(
     """
     # A marker has only the first characters of the id.
     short_id = settings.stack_id[:_ID_LENGTH]
-    return {
-        name: stack
-        for stack, register in _other_registers(registers, ownership.stack)
+    stack_by_record = {}
+    for stack, register in _other_registers(registers, ownership.stack):
         # The entries of a stack with another id are not even parsed.
-        if any(it.stack_id[:_ID_LENGTH] == short_id for it in register.buckets.values())
-        for name, entry in register.records.items()
-        if not entry.gone
-        and (bucket := register.buckets.get(bucket_of(entry.host)))
-        and bucket.stack_id[:_ID_LENGTH] == short_id
-        # Earlier releases did not say which Pi-hole.
-        and bucket.pihole in ("", settings.pihole_url)
-    }
+        if not any(it.stack_id[:_ID_LENGTH] == short_id for it in register.buckets.values()):
+            continue
+        for name, entry in register.records.items():
+            if entry.gone:
+                continue
+            bucket = register.buckets.get(bucket_of(entry.host))
+            if bucket is None or bucket.stack_id[:_ID_LENGTH] != short_id:
+                continue
+            # Releases before 0.2.0 did not store the URL, so an empty one may mean this Pi-hole.
+            if bucket.pihole in ("", settings.pihole_url):
+                stack_by_record[name] = stack
+    return stack_by_record
 
 
 def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> Iterator[Notice]:
@@ -113,7 +115,7 @@ def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> 
 def listed(names: Iterable[str]) -> str:
     """Return the first few names in sorted order, and how many more there are."""
     ordered = sorted(names)
-    more = f" and {len(ordered) - _MOST_NAMED} more" if ordered[_MOST_NAMED:] else ""
+    more = f" and {len(ordered) - _MOST_NAMED} more" if len(ordered) > _MOST_NAMED else ""
     return f"{', '.join(ordered[:_MOST_NAMED])}{more}"
 
 

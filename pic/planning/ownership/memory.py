@@ -135,8 +135,9 @@ class Ownership:
         # With pic:ownerReferences false, only the labels name the owner.
         uid_label = live.labels.get(names.UID_LABEL, "")
         # An object keeps its name when another source takes its host, and a long name is cut.
-        in_name = live.name.removeprefix(f"pic-{live.namespace}-").rpartition("-")[0]
-        sources = in_name, owner.name if owner else name_label
+        source_in_name = live.name.removeprefix(f"pic-{live.namespace}-").rpartition("-")[0]
+        present_source = owner.name if owner else name_label
+        sources = source_in_name, present_source
         return (
             live.labels.get(names.STACK_ID_LABEL, "") == self.stack_id
             and bool(uid_label)
@@ -361,12 +362,12 @@ class Memory:
             if self.is_unexpired(it.entry) or lost_conflict(it.entry)
         ]
         own = self.register.hosts.get(host)
-        would_see = self.other_stacks.lists
+        if not own or not self.is_unexpired(own):
+            return found
         # After `pic:adoptFrom`, the old stack still has copies of the entries. A copy is dropped
         # only if this stack would see the old stack's resource, in case that exists.
-        if own and self.is_unexpired(own):
-            return [it for it in found if not (would_see(it) and _is_stale_copy(own, it.entry))]
-        return found
+        would_see = self.other_stacks.lists
+        return [it for it in found if not (would_see(it) and _is_stale_copy(own, it.entry))]
 
     def for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
         """Return a copy of this memory, prepared as the start of the next register.
@@ -505,7 +506,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     # The state fills the gaps of the register. The live hosts show which entries wrongly say
     # "private".
     with_state = _with_state(register, carried, snapshot, ownership)
-    complete = _with_visibility(with_state, snapshot, ownership)
+    complete = _with_public_hosts_corrected(with_state, snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     # Register and state can disagree on the host of an object, for example if the register is from
@@ -561,13 +562,15 @@ def _with_awaited(register: Register, snapshot: Snapshot) -> Register:
     It may come from a backup of the namespace, or from the state. A source that is absent in this
     cluster was then not deleted, and may still arrive.
     """
-    foreign = {it for it in register.buckets if register.is_from_elsewhere(it, snapshot.cluster_id)}
-    if not foreign:
+    restored_buckets = {
+        it for it in register.buckets if register.is_from_elsewhere(it, snapshot.cluster_id)
+    }
+    if not restored_buckets:
         return register
 
     def marked(entries: Mapping[str, Entry]) -> dict[str, Entry]:
         return {
-            name: _awaited(it) if bucket_of(it.host) in foreign else it
+            name: _awaited(it) if bucket_of(it.host) in restored_buckets else it
             for name, it in entries.items()
         }
 
@@ -591,7 +594,8 @@ def _records_known_here(snapshot: Snapshot, stack_id: str) -> set[str]:
         for name, entry in _with_awaited(stored, snapshot).records.items():
             bucket = stored.buckets.get(bucket_of(entry.host))
             is_own = bucket is not None and bucket.stack_id == stack_id
-            if is_own and not entry.gone and not {AWAITED, INFERRED}.intersection(entry.held):
+            has_seen_source = AWAITED not in entry.held and INFERRED not in entry.held
+            if is_own and not entry.gone and has_seen_source:
                 known.add(name)
     return known
 
@@ -617,7 +621,9 @@ def _with_state(
     has_register = register.status is RegisterStatus.READ or is_lost
     outdated = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
     for deployed in state.hosts:
-        registered = hosts.get(deployed.host) or (_awaited(deployed) if has_register else deployed)
+        registered = hosts.get(deployed.host)
+        if registered is None:
+            registered = _awaited(deployed) if has_register else deployed
         if registered.closed:
             # The state has the guard's block and any edit from the dashboard, and neither is pic's.
             continue
@@ -627,7 +633,7 @@ def _with_state(
             bucket_of(deployed.host) in outdated or register.status is RegisterStatus.FORBIDDEN
         )
         if is_stale and registered.key == deployed.key:
-            hosts[deployed.host] = _narrowed(registered, deployed)
+            hosts[deployed.host] = _with_later_restrictions(registered, deployed)
         else:
             hosts[deployed.host] = replace(
                 registered,
@@ -644,7 +650,9 @@ def _with_state(
     return replace(register, hosts=hosts, records=records)
 
 
-def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
+def _with_public_hosts_corrected(
+    register: Register, snapshot: Snapshot, ownership: Ownership
+) -> Register:
     """Return a register with the live access for each host that failed to become private.
 
     pic writes the register before the host. So after a failure, an entry says "private" while the
@@ -671,19 +679,20 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
     members = snapshot.published.members if snapshot.published else None
     if members is None:
         return register
-    current = {role.id: role.name for role in members.roles}
+    name_by_id = {role.id: role.name for role in members.roles}
     hosts = dict(register.hosts)
     for host, entry in register.hosts.items():
         names_and_ids = zip(entry.access.roles or (), entry.role_ids, strict=False)
-        roles = sorted((current.get(number, name), number) for name, number in names_and_ids)
+        roles = sorted((name_by_id.get(role_id, name), role_id) for name, role_id in names_and_ids)
         # An entry that lacks the id of some role stays as it is.
         if roles and len(roles) == len(entry.access.roles or ()):
             access = replace(entry.access, roles=tuple(name for name, _ in roles))
-            hosts[host] = replace(entry, access=access, role_ids=tuple(it for _, it in roles))
+            role_ids = tuple(role_id for _, role_id in roles)
+            hosts[host] = replace(entry, access=access, role_ids=role_ids)
     return replace(register, hosts=hosts)
 
 
-def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
+def _with_later_restrictions(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     """Return a stale entry, updated with each restriction that was deployed after it.
 
     `stale` is from an outdated register, and `deployed` is from Pulumi's state. A widening in

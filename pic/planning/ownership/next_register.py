@@ -144,7 +144,7 @@ class RegisterBuilder:
             planned[host] = self._withheld_entry(withheld, is_live=host in resources)
         planned.update(self.closed)
         hosts = {
-            host: _without_idle_write(self._with_hold_marks(host, entry), previous.get(host))
+            host: _without_needless_change(self._with_hold_marks(host, entry), previous.get(host))
             for host, entry in self._next_entries(previous, planned, reasons)
         }
         next_records = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
@@ -173,11 +173,14 @@ class RegisterBuilder:
         entries = {}
         # The register was lost.
         for host in self.removed_access.keys() - registered:
-            if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
+            entry = entry_of_live(self.inventory.ours_for(host)[0])
+            if entry.namespace:
                 entries[host] = entry
+        if not self.held:
+            return entries
         # The host is between two namespaces, because its move is held. Without an entry to reserve
         # it, the new namespace would get it in the next run.
-        for live in self.inventory.ours if self.held else ():
+        for live in self.inventory.ours:
             old = self._unexpired(registered.get(live.host))
             if old is None and live.host in self.held and live.host not in resources:
                 entries[live.host] = entry_of_live(live)
@@ -192,18 +195,22 @@ class RegisterBuilder:
         # A held host is declared as it is live, so its old entry has to complete the new one.
         old = registered if resource.held else None
         sso, block = self._login_and_block(resource, old, lives)
+        source = _first_source(resource)
+        # A held resource in Pangolin may name no source. The old entry then supplies it.
+        if not source and old and self.memory.keeps_hashes:
+            source = old.source
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
-        set_by_others = resource.unmanaged
         moved_from = self.moved_from.get(host, "")
+        set_by_others = resource.unmanaged
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
         # among the protection that others have set.
-        is_disabled = spec.enabled is False and self.memory.keeps_hashes
+        if spec.enabled is False and self.memory.keeps_hashes:
+            set_by_others = replace(set_by_others, enabled=False)
         entry = HostEntry(
             host,
             resource.namespace,
             resource.name,
-            # A held resource in Pangolin may name no source. The old entry then supplies it.
-            _first_source(resource) or (old.source if old and self.memory.keeps_hashes else ""),
+            source,
             # The declaration of a held host may lack the tunnel, so the old entry supplies it.
             old.tunnel if old else tunnel_of(resource),
             sso,
@@ -214,7 +221,7 @@ class RegisterBuilder:
             # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._role_ids(host, spec.access.roles or ()),
-            unmanaged=replace(set_by_others, enabled=False) if is_disabled else set_by_others,
+            unmanaged=set_by_others,
             former_uid=_former_uid(resource, registered, lives),
             shared=resource.shared,
             proxy=resource.proxy,
@@ -322,7 +329,7 @@ class RegisterBuilder:
             block_access=set_by_pic.blocked,
             access=access,
             # This hash matches no plan, so each run reads the host again.
-            spec_hash=entry.spec_hash and serialise.UNSETTLED,
+            spec_hash=serialise.UNSETTLED if entry.spec_hash else "",
             role_ids=self._role_ids(entry.host, approved.roles if access.roles else ()),
             unmanaged=entry.unmanaged if is_live else _set_by_others(approved, set_by_pic),
             withheld=True,
@@ -333,8 +340,8 @@ class RegisterBuilder:
         if not roles:
             return ()
         old = self.memory.register.hosts.get(host)
-        known = dict(zip(old.access.roles or (), old.role_ids, strict=False)) if old else {}
-        ids = tuple(self.role_ids.get(name) or known.get(name, 0) for name in roles)
+        stored_ids = dict(zip(old.access.roles or (), old.role_ids, strict=False)) if old else {}
+        ids = tuple(self.role_ids.get(name) or stored_ids.get(name, 0) for name in roles)
         return ids if any(ids) else ()
 
     def _spec_hash(
@@ -359,7 +366,8 @@ class RegisterBuilder:
         """Yield the id and the entry of each planned DNS record, still without time and serial."""
         for name, record in records.items():
             old = self.memory.register.records.get(name)
-            namespace, source = (old.namespace, old.source) if old else ("", "")
+            namespace = old.namespace if old else ""
+            source = old.source if old else ""
             if record.owners:
                 namespace = record.owners[0].namespace
                 source = record.owners[0].entry
@@ -451,13 +459,16 @@ class RegisterBuilder:
             bucket = stored.buckets.get(digit, Bucket())
             bucket_hosts = new_hosts[digit]
             bucket_records = new_records[digit]
+            pihole = bucket.pihole
+            if bucket_records and self.pihole:
+                pihole = self.pihole
             # This is the bucket with this stack's ids, as new as the state's copy. It also notes
             # the URL of the Pi-hole that has its records.
             current = Bucket(
                 self.settings.stack_id or bucket.stack_id,
                 self.cluster_id,
                 max(bucket.serial, self.serials.get(digit, 0)),
-                (self.pihole or bucket.pihole) if bucket_records else bucket.pihole,
+                pihole,
             )
             is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
             if not is_same or current != stored.buckets.get(digit):
@@ -487,7 +498,7 @@ class RegisterBuilder:
         }
 
 
-def _without_idle_write(new: HostEntry, old: HostEntry | None) -> HostEntry:
+def _without_needless_change(new: HostEntry, old: HostEntry | None) -> HostEntry:
     """Return the new entry, or the old one if they differ only by a finished move or reopening.
 
     To forget either of these is not worth a deployment.
@@ -561,11 +572,11 @@ def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) ->
     """
     if plan.register is None:
         return plan
-    kept = {
-        name: stored.records[name] for name in stored.records.keys() & set(map(record_id, left))
-    }
+    left_ids = set(map(record_id, left))
+    kept = {name: stored.records[name] for name in stored.records.keys() & left_ids}
     digits = {bucket_of(entry.host) for entry in kept.values()}
-    buckets = {**{digit: stored.buckets[digit] for digit in digits}, **plan.register.buckets}
+    buckets_of_kept = {digit: stored.buckets[digit] for digit in digits}
+    buckets = {**buckets_of_kept, **plan.register.buckets}
     records = {**plan.register.records, **kept}
     return replace(plan, register=replace(plan.register, records=records, buckets=buckets))
 
@@ -578,8 +589,10 @@ def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ..
     """
     if planned is None:
         return ()
-    digits = [it for it in BUCKETS if planned.buckets.get(it) != stored.buckets.get(it)]
-    return (*digits, *([ORGANISATION] if planned.known != stored.known else []))
+    changed = [it for it in BUCKETS if planned.buckets.get(it) != stored.buckets.get(it)]
+    if planned.known != stored.known:
+        changed.append(ORGANISATION)
+    return tuple(changed)
 
 
 def entry_of_live(live: LiveResource) -> HostEntry:

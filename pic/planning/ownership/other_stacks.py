@@ -71,8 +71,8 @@ class OtherStacks:
         for stack, register in self.registers:
             entry = register.hosts.get(host)
             organisation = register.known
-            # `_bucket` is None for an entry that was restored from another cluster.
-            if not entry or not self._bucket(register, host):
+            # `_local_bucket` is None for an entry that was restored from another cluster.
+            if not entry or not self._local_bucket(register, host):
                 continue
             if (
                 uses_api
@@ -81,27 +81,31 @@ class OtherStacks:
             ):
                 continue
             # Only a stack that uses the Integration API stores an organisation or a hash.
-            is_same_target = bool(organisation or entry.spec_hash) == uses_api
+            other_uses_api = bool(organisation or entry.spec_hash)
+            is_same_target = other_uses_api == uses_api
             found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda it: it.rank)
 
     def records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the other stacks' entries of a DNS record in our Pi-hole, the oldest first."""
-        found = [
-            OtherStackEntry(stack, entry)
-            for stack, register in self.registers
-            if (entry := register.records.get(record))
-            and (bucket := self._bucket(register, entry.host))
-            # Earlier releases did not say which Pi-hole.
-            and bucket.pihole in ("", self.settings.pihole_url)
-        ]
+        found = []
+        for stack, register in self.registers:
+            entry = register.records.get(record)
+            if entry is None:
+                continue
+            bucket = self._local_bucket(register, entry.host)
+            # Releases before 0.2.0 did not store the URL, so an empty one may mean this Pi-hole.
+            if bucket and bucket.pihole in ("", self.settings.pihole_url):
+                found.append(OtherStackEntry(stack, entry))
         return sorted(found, key=lambda it: it.rank)
 
     def with_id(self, stack_id: str, host: str) -> str:
         """Return the label of the stack that has both the id and the host; empty if none has."""
         for stack, register in reversed(self.registers):
             entry = register.hosts.get(host)
-            bucket = register.buckets.get(bucket_of(host)) if entry and not entry.gone else None
+            if entry is None or entry.gone:
+                continue
+            bucket = register.buckets.get(bucket_of(host))
             if stack_id and bucket and bucket.stack_id == stack_id:
                 return stack
         return ""
@@ -116,7 +120,7 @@ class OtherStacks:
         both_use_api = other.is_same_target and self.settings.capabilities.direct
         return both_use_api or not namespaces or other.entry.namespace in namespaces
 
-    def _bucket(self, register: Register, host: str) -> Bucket | None:
+    def _local_bucket(self, register: Register, host: str) -> Bucket | None:
         """Return the bucket with a host's entry; None if it was restored from another cluster."""
         bucket = register.buckets.get(bucket_of(host))
         return bucket if bucket and bucket.cluster_id in ("", self.cluster_id) else None

@@ -56,8 +56,9 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     has_old_records = any(
         it.stack_id == former_id and it.maker is Maker.OTHER_CLUSTER for it in foreign_records
     )
+    needs_take_over = has_old_records and settings.pihole_take_over is TakeOver.NONE
     # Nothing to advise: no former id was found, and no old record needs `pic:piholeTakeOver`.
-    if former_id == own_id and not (has_old_records and settings.pihole_take_over is TakeOver.NONE):
+    if former_id == own_id and not needs_take_over:
         return
     steps: list[Remedy] = []
     setting = "piholeTakeOver"

@@ -27,11 +27,11 @@ def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> 
     to_clear = memory.access_to_clear(resource.host)
     if to_clear is NO_ACCESS:
         return to_clear
-    removed: dict[str, Any] = dict.fromkeys(LOCKS.keys() - live.policy.locks)
+    already_removed: dict[str, Any] = dict.fromkeys(LOCKS.keys() - live.policy.locks)
     # The part `private` is removed once the host is a public resource in Pangolin.
     if live.pangolin_id.public:
-        removed["private"] = None
-    return replace(to_clear, **removed).without_parts_of(resource.spec.access)
+        already_removed["private"] = None
+    return replace(to_clear, **already_removed).without_parts_of(resource.spec.access)
 
 
 def with_access_cleared(
@@ -68,11 +68,11 @@ def unverified_locks(
     if the live id is not the one that pic wrote. It is `UNCONFIRMED` if pic has noted no id, and
     the host's last write may have failed.
     """
-    written = memory.writes.lock_ids.get(live.pangolin_id, {})
+    written_ids = memory.writes.lock_ids.get(live.pangolin_id, {})
     for lock in resource.spec.access.locks:
-        if lock in written:
+        if lock in written_ids:
             # A snapshot file has no ids.
-            if live.lock_ids.get(lock, written[lock]) != written[lock]:
+            if live.lock_ids.get(lock, written_ids[lock]) != written_ids[lock]:
                 yield lock, BY_OTHERS
         elif lock in live.policy.locks and not memory.is_confirmed(resource.host):
             yield lock, UNCONFIRMED
