@@ -81,7 +81,9 @@ class AccessRule:
     @property
     def names_visitors(self) -> bool:
         """Whether it fits only some visitors, by something that a stranger cannot choose."""
-        return not (self.kind is None or self.kind.is_chosen_by_visitor or self.concerns_everyone)
+        if self.kind is None or self.kind.is_chosen_by_visitor:
+            return False
+        return not self.concerns_everyone
 
     @property
     def is_possible(self) -> bool:
@@ -104,11 +106,12 @@ class AccessRule:
             folder = self.value.removesuffix("*")
             # `/share/*` also fits `/share` itself.
             is_below = f"{other.value}/".startswith(folder)
-            return folder.endswith("/") and folder != self.value and is_below
+            return self.value.endswith("/*") and is_below
         if self.match != "cidr" or other.match not in ("cidr", "ip"):
             return False
         try:
-            outer, inner = (ip_network(it.value, strict=False) for it in (self, other))
+            outer = ip_network(self.value, strict=False)
+            inner = ip_network(other.value, strict=False)
         except ValueError:
             return False
         return inner[0] in outer and inner[-1] in outer
@@ -201,23 +204,27 @@ class Access:
         """The parts that are in force: a copy without the empty ones."""
         if self is NO_ACCESS:
             return self
-        return _with(self, {part: None for part, value in _parts(self).items() if not value})
+        return _with_parts(self, {part: None for part, value in _parts(self).items() if not value})
 
     def clearing(self, before: "Access") -> "Access":
         """Return a copy with an empty value for each part that only `before` sets."""
         if before is NO_ACCESS:
             return self
-        own = _parts(self)
-        earlier = _parts(before).items()
-        return _with(self, {part: type(it)() for part, it in earlier if it and part not in own})
+        own_parts = _parts(self)
+        emptied = {
+            part: type(value)()  # (), "", False or 0
+            for part, value in _parts(before).items()
+            if value and part not in own_parts
+        }
+        return _with_parts(self, emptied)
 
     def filled_from(self, before: "Access") -> "Access":
         """Return a copy whose unset parts are filled from `before`."""
-        return _with(before, _parts(self))
+        return _with_parts(before, _parts(self))
 
     def without_parts_of(self, other: "Access") -> "Access":
         """Return a copy in which each part that `other` sets is unset."""
-        return _with(self, dict.fromkeys(_parts(other)))
+        return _with_parts(self, dict.fromkeys(_parts(other)))
 
 
 NO_ACCESS = Access()
@@ -239,19 +246,22 @@ NAMES = {
 }
 
 
-def _with(access: Access, parts: Mapping[str | Option, Any]) -> Access:
+def _with_parts(access: Access, parts: Mapping[str | Option, Any]) -> Access:
     """Return a copy with some parts replaced: fields by their names, and options."""
     changes = {part: value for part, value in parts.items() if isinstance(part, str)}
-    if options := {part: value for part, value in parts.items() if isinstance(part, Option)}:
+    options = {part: value for part, value in parts.items() if isinstance(part, Option)}
+    if options:
         changes["pass_through"] = access.pass_through.updated(options)
     return replace(access, **changes) if changes else access
 
 
 def _parts(access: Access) -> dict[str | Option, Any]:
     """Return the parts that are set, in the order of the fields."""
-    parts: dict[str | Option, Any] = {}
     # Most hosts set nothing, and share one value.
-    for name in () if access is NO_ACCESS else _FIELDS:
+    if access is NO_ACCESS:
+        return {}
+    parts: dict[str | Option, Any] = {}
+    for name in _FIELDS:
         value = getattr(access, name)
         if name == "pass_through":
             parts.update(value)
@@ -262,12 +272,16 @@ def _parts(access: Access) -> dict[str | Option, Any]:
 
 def as_json(access: Access) -> dict[str, object]:
     """Return an access as JSON, without the parts that are unset."""
-    return {
-        NAMES[part] if isinstance(part, str) else part.key: (
-            list(map(str, value)) if isinstance(value, tuple) else value
-        )
-        for part, value in _parts(access).items()
-    }
+    result: dict[str, object] = {}
+    for part, value in _parts(access).items():
+        key = NAMES[part] if isinstance(part, str) else part.key
+        result[key] = _json(value)
+    return result
+
+
+def _json(value: object) -> object:
+    """Return the value of a part as JSON. A tuple, such as the rules, becomes a list of texts."""
+    return list(map(str, value)) if isinstance(value, tuple) else value
 
 
 def as_stored(access: Access) -> dict[str, object]:
@@ -337,7 +351,8 @@ def is_secret_header(name: str) -> bool:
     if _PUBLIC_HEADER.fullmatch(name.lower()):
         return False
     # Case means nothing in a name, but its author may have used it to separate words.
-    words = re.findall("[a-z]+", f"{name} {re.sub('(?<=[a-z])(?=[A-Z])', '-', name)}".lower())
+    split_at_capitals = re.sub("(?<=[a-z])(?=[A-Z])", "-", name)
+    words = re.findall("[a-z]+", f"{name} {split_at_capitals}".lower())
     return any(map(_SECRET_WORD.search, words))
 
 
@@ -347,13 +362,17 @@ def header_lines(rows: object) -> tuple[str, ...]:
     Raises:
         MalformedError: An item is no map.
     """
-    headers = (mapping(row, "a header") for row in (rows if isinstance(rows, list) else ()))
-    pairs = ((text(it.get("name")), text(it.get("value"))) for it in headers)
-    return tuple(
-        sorted(
-            f"{name}: {'(hidden)' if it and is_secret_header(name) else it}" for name, it in pairs
-        )
-    )
+    if not isinstance(rows, list):
+        return ()
+    lines = []
+    for row in rows:
+        header = mapping(row, "a header")
+        name = text(header.get("name"))
+        value = text(header.get("value"))
+        if value and is_secret_header(name):
+            value = "(hidden)"
+        lines.append(f"{name}: {value}")
+    return tuple(sorted(lines))
 
 
 @frozen

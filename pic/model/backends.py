@@ -71,7 +71,9 @@ class HealthCheck:
         if live is None:
             return False
         interval = live.interval if self.interval is None else self.interval
-        status = live.status if self.status is None else self.status or None
+        status = live.status
+        if self.status is not None:
+            status = self.status or None  # 0 asks for a check without a status.
         return live == replace(self, interval=interval, status=status)
 
 

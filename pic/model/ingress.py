@@ -93,8 +93,12 @@ class ServiceBackend:
 
 def services_at(addresses: Iterable[str]) -> list[ServiceBackend]:
     """Return the Services among some addresses, by their DNS names `<service>.<namespace>.svc`."""
-    labels = (address.split(".") for address in addresses)
-    return [ServiceBackend(it[0], None, it[1]) for it in labels if it[2:3] == ["svc"]]
+    services = []
+    for address in addresses:
+        match address.split("."):
+            case [service, namespace, "svc", *_]:
+                services.append(ServiceBackend(service, port=None, namespace=namespace))
+    return services
 
 
 @frozen
@@ -404,8 +408,8 @@ class Requirement(NamedTuple):
 
     def holds(self, labels: Mapping[str, str]) -> bool:
         """Say whether labels fulfil it."""
-        has = self.key in labels and (self.values is None or labels[self.key] in self.values)
-        return has != self.negated
+        matches = self.key in labels and (self.values is None or labels[self.key] in self.values)
+        return matches != self.negated
 
 
 class Allowed(NamedTuple):
@@ -505,8 +509,10 @@ class Grant(NamedTuple):
 
 def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant]) -> bool:
     """Say whether the routes of a namespace may use a Service."""
-    return backend.namespace == namespace or any(
-        not grant.services.isdisjoint((None, backend.service))
+    if backend.namespace == namespace:
+        return True
+    return any(
+        None in grant.services or backend.service in grant.services
         for grant in grants
         if grant.namespace == backend.namespace and namespace in grant.origins
     )

@@ -111,8 +111,9 @@ class Notice:
         """The message with the host or the hosts that it is about, unless it names them already."""
         # A message may quote a value with a host in it, so only its text can tell.
         if self.host:
-            known = self.host in self.message or self.host in (self.about.shown or self.about.name)
-            return self.message if known else f"{self.host}: {self.message}"
+            object_name = self.about.shown or self.about.name
+            is_named = self.host in self.message or self.host in object_name
+            return self.message if is_named else f"{self.host}: {self.message}"
         missing = [host for host in self.hosts if host not in self.message]
         if not missing:
             return self.message
@@ -226,8 +227,8 @@ class Problem:
 
     def notice(self, about: Ref, hosts: tuple[str, ...]) -> Notice:
         """Return the problem as a notice about an object that has these hosts."""
-        shared = {name: getattr(self, name) for name in _NOTICE_FIELDS}
-        return Notice(about=about, hosts=hosts, **shared)
+        common_fields = {name: getattr(self, name) for name in _NOTICE_FIELDS}
+        return Notice(about=about, hosts=hosts, **common_fields)
 
     @property
     def stop(self) -> Stop:
@@ -401,8 +402,10 @@ def acknowledging(held: Sequence[Held]) -> str:
     digests = [change.digest for change in held]
     if not any(digests):
         return ""
-    moves = sorted({it for change in held for it in change.together_with}.difference(digests))
-    return ",".join((digests[0] if len(held) == 1 else digest_of_all(digests), *moves))
+    main_digest = digests[0] if len(held) == 1 else digest_of_all(digests)
+    also_needed = {digest for change in held for digest in change.together_with}
+    move_digests = sorted(also_needed.difference(digests))
+    return ",".join((main_digest, *move_digests))
 
 
 def digest_of_all(digests: Iterable[str]) -> str:

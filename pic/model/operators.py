@@ -30,24 +30,26 @@ class KnownOperator:
     limits: tuple[str, ...] = ()
 
 
-_ALL = (
+_COMMON_LIMITS = (
     "it leaves the route of a deleted object in Pangolin",
     "even in an older Pangolin it finds at most 20 resources",
 )
-_CURRENT = (
+_CURRENT_CRD_LIMITS = (
     "it does not send paths to Pangolin",
     "it does not remove targets from Pangolin",
 )
-_OLDER = (
+_OLDER_CRD_LIMITS = (
     "it has one target for each host",
     "it supports neither a login nor a block",
     "it uses the wrong domain unless domainId is set",
 )
-_LEAK = "it writes its root key of Pangolin to its log: use another image"
+_KEY_LEAK = "it writes its root key of Pangolin to its log: use another image"
 
-STEFB69 = KnownOperator("stefb69/pangolin-operator", (*_ALL, *_CURRENT))
-NIKI = KnownOperator("niki-on-github/pangolin-operator", (*_ALL, *_CURRENT, _LEAK))
-BOVF = KnownOperator("bovf/pangolin-operator", (*_ALL, *_OLDER))
+STEFB69 = KnownOperator("stefb69/pangolin-operator", (*_COMMON_LIMITS, *_CURRENT_CRD_LIMITS))
+NIKI = KnownOperator(
+    "niki-on-github/pangolin-operator", (*_COMMON_LIMITS, *_CURRENT_CRD_LIMITS, _KEY_LEAK)
+)
+BOVF = KnownOperator("bovf/pangolin-operator", (*_COMMON_LIMITS, *_OLDER_CRD_LIMITS))
 OPERATORS = (STEFB69, NIKI, BOVF)
 
 
@@ -58,10 +60,10 @@ def use_the_api() -> str:
 
 def way_out() -> str:
     """Return the advice that follows `FAILURE`."""
-    see = wording.command("help")
+    help_command = wording.command("help")
     return (
-        f"Instead, {use_the_api()} ({see} pangolin-api). If the stack has hosts already, see"
-        f" {see} operator#from-the-operator-to-the-integration-api"
+        f"Instead, {use_the_api()} ({help_command} pangolin-api). If the stack has hosts already,"
+        f" see {help_command} operator#from-the-operator-to-the-integration-api"
     )
 
 
@@ -72,7 +74,11 @@ def or_the_api(pangolin_org: str | None) -> str:
 
 def of_image(image: str) -> KnownOperator | None:
     """Return the operator of a container image; None if the name of the image does not tell."""
-    return next((it for it in OPERATORS if it.name.partition("/")[0] in image), None)
+    for operator in OPERATORS:
+        repository_owner = operator.name.partition("/")[0]
+        if repository_owner in image:
+            return operator
+    return None
 
 
 def of_crd(*, single_target: bool) -> KnownOperator:

@@ -48,7 +48,8 @@ class ValueType:
 
     def parse(self, annotation: str) -> Value | None:
         """Return the text or the number in an annotation; None if the annotation is invalid."""
-        if 0 < self.longest < len(annotation) or not re.fullmatch(self.pattern, annotation):
+        is_too_long = 0 < self.longest < len(annotation)
+        if is_too_long or not re.fullmatch(self.pattern, annotation):
             return None
         return self.python(annotation.lower() if self.lower else annotation)
 
@@ -56,11 +57,15 @@ class ValueType:
         """Return a JSON value as this type. Null becomes the empty value."""
         if self.python is bool:
             return value is True
-        return (integer(value) or 0) if self.python is int else text(value)
+        if self.python is int:
+            return integer(value) or 0
+        return text(value)
 
     def to_pangolin(self, value: Value) -> Value | None:
         """Return a value for a request. Pangolin unsets a text or a number by null."""
-        return value if self.python is bool else value or None
+        if self.python is bool:
+            return value
+        return value or None
 
 
 BOOLEAN = ValueType(bool, "true or false", "true")

@@ -102,9 +102,8 @@ class ReadFailure:
     partly: bool = False
 
     def __str__(self) -> str:
-        return (
-            f"{self.target} was {'read only in part' if self.partly else 'not read'}: {self.error}"
-        )
+        extent = "read only in part" if self.partly else "not read"
+        return f"{self.target} was {extent}: {self.error}"
 
 
 def hosts_unread(read_failures: Sequence[ReadFailure]) -> bool:
@@ -191,9 +190,11 @@ class TunnelRef:
     @classmethod
     def of_entry(cls, entry: HostEntry) -> "TunnelRef | None":
         """Return the tunnel that the register has for a host; None if it has none."""
+        if not entry.tunnel:
+            return None
         namespace, _, name = entry.tunnel.partition("/")
-        own = namespace == entry.namespace
-        return cls(name, None if own else namespace) if entry.tunnel else None
+        is_in_namespace_of_host = namespace == entry.namespace
+        return cls(name, None if is_in_namespace_of_host else namespace)
 
 
 def listed_sites(text: str) -> tuple[str, ...]:
@@ -252,18 +253,19 @@ class Spec:
 
     def with_policy(self, policy: AccessPolicy) -> "Spec":
         """Return the same, declaring the parts that a policy manages. Its visibility stays."""
-        has = self.policy
+        current = self.policy
         http = self.http
         access = policy.into(self.access)
         # A switch that is absent stays so while it is off.
-        if policy.sso != has.sso:
+        if policy.sso != current.sso:
             http = replace(http, sso=policy.sso)
-        if policy.blocked != has.blocked:
+        if policy.blocked != current.blocked:
             http = replace(http, block_access=policy.blocked)
         if access.private:
             access = Access(access.roles, access.users, private=True)
-        enabled = self.enabled if policy.enabled == has.enabled else policy.enabled
-        access = NO_ACCESS if access == NO_ACCESS else access
+        enabled = self.enabled if policy.enabled == current.enabled else policy.enabled
+        if access == NO_ACCESS:
+            access = NO_ACCESS  # `Access` has shortcuts for this very object.
         return replace(self, enabled=enabled, http=http, access=access)
 
 
@@ -351,7 +353,7 @@ class LiveResource(HostOrPort):
     @property
     def held_spec(self) -> Spec:
         """What pic declares to keep it as it is."""
-        return replace(self.spec, targets=tuple(map(_without_default, self.spec.targets)))
+        return replace(self.spec, targets=tuple(map(_without_crd_defaults, self.spec.targets)))
 
     @property
     def declared_tunnel(self) -> TunnelRef | None:
@@ -414,9 +416,11 @@ class LiveResource(HostOrPort):
         return self.pangolin_id or self.key
 
 
-def _without_default(target: Backend) -> Backend:
+def _without_crd_defaults(target: Backend) -> Backend:
     # The CRD sets a default priority on every target, also on the one of the whole host.
-    return target if target.path is not None else replace(target, priority=None, match=None)
+    if target.path is None:
+        return replace(target, priority=None, match=None)
+    return target
 
 
 class Family(StrEnum):

@@ -126,7 +126,13 @@ class AccessPolicy:
     @property
     def has_login(self) -> bool:
         """Whether a visitor whom no rule concerns has to log in."""
-        return self.sso or (self.emails, self.password, self.pincode, self.basic_auth) != _NONE
+        return (
+            self.sso
+            or self.emails is not None
+            or self.password is not None
+            or self.pincode is not None
+            or self.basic_auth is not None
+        )
 
     @property
     def level(self) -> AccessLevel:
@@ -137,16 +143,17 @@ class AccessPolicy:
             return AccessLevel.BLOCKED
         if self.private:
             return AccessLevel.PRIVATE
-        return AccessLevel.LOGIN if self.certificate else _by_rules(self)
+        if self.certificate:
+            return AccessLevel.LOGIN
+        return _level_by_login_and_rules(self)
 
     @property
     def label(self) -> str:
         """The level as reports show it: unknown if rules that pic could not read may decide."""
         level = self.level
-        is_closed = level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.unread(
-            Part.BLOCKED
-        )
-        return UNKNOWN if self.unread(Part.RULES) and not is_closed else level.value
+        if level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.unread(Part.BLOCKED):
+            return level.value  # The host is surely closed, so its rules do not matter.
+        return UNKNOWN if self.unread(Part.RULES) else level.value
 
     def unread(self, part: Part) -> str:
         """Return why pic failed to read a part; empty if it has read it, or has not tried."""
@@ -178,23 +185,24 @@ class AccessPolicy:
 
     def filled_from(self, found: "AccessPolicy") -> "AccessPolicy":
         """Return what is in force once this is written to a resource that has `found`."""
-        return (
-            self if found is OPEN else replace(found, managed=_NO_PARTS).taking(self, self.managed)
-        )
+        if found is OPEN:
+            return self
+        return replace(found, managed=_NO_PARTS).taking(self, self.managed)
 
     def into(self, access: Access) -> Access:
         """Return access as code that sets the optional parts which this policy manages."""
-        values: dict[str, Any] = {
-            part.value: (getattr(self, part) or ("" if part in SECRETS else ()))
-            if part in self.managed
-            else None
-            for part in OPTIONAL
-        }
+        values: dict[str, Any] = {}
+        for part in OPTIONAL:
+            if part in self.managed:
+                # In an `Access`, an empty value clears the part, and None leaves it as it is.
+                empty = "" if part in SECRETS else ()
+                values[part.value] = getattr(self, part) or empty
+            else:
+                values[part.value] = None
         return replace(access, **values)
 
 
 OPEN = AccessPolicy()
-_NONE = (None, None, None, None)
 _NO_PARTS: frozenset[Part] = frozenset()
 
 
@@ -224,10 +232,10 @@ def is_bypassed(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
 
 def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
     """Return the rules up to the one after which no request is left."""
-    missing = set(DENY_EVERY_ADDRESS)
+    unseen_denials = set(DENY_EVERY_ADDRESS)
     for count, rule in enumerate(rules, start=1):
-        missing.discard(rule)
-        if rule.is_total or not missing:
+        unseen_denials.discard(rule)
+        if rule.is_total or not unseen_denials:
             return rules[:count]
     return rules
 
@@ -237,9 +245,9 @@ def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
     rules = reached(rules)
     if not is_exhaustive(rules):
         return False
-    for at, rule in enumerate(rules):
+    for position, rule in enumerate(rules):
         # An exception lets nobody through if a `deny` before it fits all of its requests.
-        denials = (it for it in rules[:at] if it.action == DENY)
+        denials = (it for it in rules[:position] if it.action == DENY)
         if rule.action != DENY and not any(it.covers(rule) for it in denials):
             return False
     return True
@@ -270,7 +278,7 @@ def is_evadable(policy: AccessPolicy) -> bool:
     return is_relied_on and not DENY_EVERY_ADDRESS.issubset(policy.rules)
 
 
-def _by_rules(policy: AccessPolicy) -> AccessLevel:
+def _level_by_login_and_rules(policy: AccessPolicy) -> AccessLevel:
     rules = reached(policy.rules)
     if not policy.has_login:
         return AccessLevel.RULES_ONLY if _is_allow_list(rules) else AccessLevel.PUBLIC
@@ -292,7 +300,8 @@ def _is_vast(rules: Iterable[AccessRule]) -> bool:
     """Say whether the ranges of rules name an eighth of an IP version, or cannot be read."""
     ranges = (it.value for it in rules if it.match == "cidr")
     try:
-        # All public addresses of IPv6 are in an eighth, 2000::/3.
-        return sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges) >= 1 / 8
+        share_of_addresses = sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges)
     except ValueError:
         return True
+    # All public addresses of IPv6 are in an eighth, 2000::/3.
+    return share_of_addresses >= 1 / 8

@@ -20,7 +20,7 @@ _POD_NETWORKS = tuple(
     )
 )
 # Some clusters give all of it to their pods, but a part of it is usually a home network.
-_HOME = ip_network("192.168.0.0/16")
+_HOME_NETWORKS = ip_network("192.168.0.0/16")
 # The headers in which proxies pass on where a request comes from.
 ADDRESS_HEADER = re.compile(
     r"forwarded|x-(original-)?forwarded-for|.+-(real|client|connecting)-ip"
@@ -47,8 +47,8 @@ def coarse_ranges(written: Iterable[str]) -> tuple[str, ...]:
             found.add("0.0.0.0/0" if network.version == 4 else "::/0")
             continue
         blocks = [str(it) for it in _POD_NETWORKS if it.overlaps(network)]
-        if _HOME[0] in network and _HOME[-1] in network:
-            blocks.append(str(_HOME))
+        if _HOME_NETWORKS[0] in network and _HOME_NETWORKS[-1] in network:
+            blocks.append(str(_HOME_NETWORKS))
         found.update(blocks or [ELSEWHERE])
     return tuple(sorted(found))
 

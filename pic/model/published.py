@@ -251,10 +251,10 @@ class HostReading:
 
     def answers(self, question: Question) -> bool:
         """Say whether it has all that a question asks for."""
-        own = self.question
-        if own.level < question.level or own.row != question.row:
+        asked = self.question
+        if asked.level < question.level or asked.row != question.row:
             return False
-        if question.level >= DetailLevel.SETTINGS and own.managed != question.managed:
+        if question.level >= DetailLevel.SETTINGS and asked.managed != question.managed:
             return False
         if self.problem and self.policy and question.level is DetailLevel.RULES:
             return self.policy.is_read(Part.BLOCKED) and self.policy.is_read(Part.RULES)
@@ -317,8 +317,8 @@ class Published:
 
     def site_named(self, text: str) -> tuple[Site, ...]:
         """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""
-        by_id = tuple(site for site in self.sites if site.nice_id == text)
-        return by_id or tuple(site for site in self.sites if site.name == text)
+        by_nice_id = tuple(site for site in self.sites if site.nice_id == text)
+        return by_nice_id or tuple(site for site in self.sites if site.name == text)
 
     def sites_of(self, references: Iterable[str]) -> list[Site]:
         """Return the sites of a `TunnelRef`, as far as they exist."""

@@ -38,7 +38,10 @@ def gained(before: Collection[PathRoute], after: Collection[PathRoute]) -> list[
     return [
         route
         for route in dict.fromkeys(after)
-        if any(_may_get(route, it, after) and not _kept(route, it, before, after) for it in paths)
+        if any(
+            _may_get(route, path, after) and not _had_same_backend(route, path, before, after)
+            for path in paths
+        )
     ]
 
 
@@ -48,7 +51,8 @@ def _sample_paths(routes: Iterable[PathRoute]) -> set[str]:
     for route in routes:
         stem = route.match.path.rstrip("/")
         paths.update((route.match.path, stem, f"{stem}/"))
-    return {it + rest for it in paths if it.startswith("/") for rest in ("", _ANY_OTHER)}
+    absolute = [path for path in paths if path.startswith("/")]
+    return {path + ending for path in absolute for ending in ("", _ANY_OTHER)}
 
 
 def _may_get(route: PathRoute, path: str, routes: Iterable[PathRoute]) -> bool:
@@ -58,29 +62,33 @@ def _may_get(route: PathRoute, path: str, routes: Iterable[PathRoute]) -> bool:
     return not any(_surely_matches(it, path, route) and _beats(it, route) for it in routes)
 
 
-def _kept(
+def _had_same_backend(
     route: PathRoute, path: str, before: Collection[PathRoute], after: Collection[PathRoute]
 ) -> bool:
     """Say whether each request that a route gets for a path surely had the same backend before."""
     # An expression that would now take a request from the route does not match that request.
     ruled_out = [it.match for it in after if _beats(it, route) and not it.match.conditional]
+    # The old routes that may have sent such a request to another backend.
     rivals = [
-        it
-        for it in before
-        if it.backend != route.backend
-        and it.match not in ruled_out
-        and _may_match(it.match, path)
-        and _may_overlap(it.match, route.match)
+        old
+        for old in before
+        if old.backend != route.backend
+        and old.match not in ruled_out
+        and _may_match(old.match, path)
+        and _may_overlap(old.match, route.match)
         # pic may not know which of two routes wins, but it is the same one if both have stayed.
-        and not (route in before and it in after and not it.match.conditional)
+        and not (route in before and old in after and not old.match.conditional)
     ]
     return any(
-        all(
-            _beats(old, it) or (it.match, it.priority) == (old.match, old.priority) for it in rivals
-        )
+        all(_beats(old, rival) or _shares_requests(old, rival) for rival in rivals)
         for old in before
         if old.backend == route.backend and _surely_matches(old, path, route)
     )
+
+
+def _shares_requests(one: PathRoute, other: PathRoute) -> bool:
+    """Say whether two routes have the same match and priority, so that each gets some requests."""
+    return one.match == other.match and one.priority == other.priority
 
 
 def _may_match(match: PathMatch, path: str) -> bool:
@@ -124,9 +132,9 @@ def _beats(one: PathRoute, other: PathRoute) -> bool:
         return one.priority > other.priority > 0
     if MatchKind.EXPRESSION in (one.match.kind, other.match.kind):
         return False
-    return _rank(one.match) > _rank(other.match)
+    return _specificity(one.match) > _specificity(other.match)
 
 
-def _rank(match: PathMatch) -> tuple[bool, int]:
+def _specificity(match: PathMatch) -> tuple[bool, int]:
     path = match.path.rstrip("/") if match.kind is MatchKind.ELEMENTS else match.path
     return match.kind is MatchKind.EXACT, len(path)

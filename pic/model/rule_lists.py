@@ -25,20 +25,31 @@ def openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
     """
     if old == new:
         return
-    is_closed = has_login or any(rule.action != ALLOW for rule in old)
-    admitted = _admitted(old)
+    # Without a login, and with only `allow` rules, everyone got in: no new rule admits more.
+    kept_someone_out = has_login or any(rule.action != ALLOW for rule in old)
+    old_allows = _leading_allows(old)
+    # An `allow` that has become a `pass` counts as a kept rule, not as a removed and an added one.
     old = tuple(_successor(rule, old, new) for rule in old)
-    for at, rule in enumerate(new):
-        is_new = rule not in old and not any(it.covers(rule) for it in admitted)
-        if is_new and is_closed and _opens(rule, [it for it in new[at + 1 :] if it in old]):
-            yield f"{rule.written} added"
-    for at, rule in enumerate(old):
-        if rule not in new and _closes(rule, [it for it in old[at + 1 :] if it in new]):
-            yield f"{rule.written} removed"
+    for position, rule in enumerate(new):
+        is_new = rule not in old and not any(it.covers(rule) for it in old_allows)
+        if is_new and kept_someone_out:
+            kept_below = [it for it in new[position + 1 :] if it in old]
+            if _adding_opens(rule, kept_below):
+                yield f"{rule.written} added"
+    yield from _removed(old, new)
     yield from _reordered(old, new)
 
 
-def _admitted(rules: Rules) -> Rules:
+def _removed(old: Rules, new: Rules) -> Iterator[str]:
+    """Yield a phrase for each removed rule without which a visitor may get further."""
+    for position, rule in enumerate(old):
+        if rule not in new:
+            kept_below = [it for it in old[position + 1 :] if it in new]
+            if _removing_opens(rule, kept_below):
+                yield f"{rule.written} removed"
+
+
+def _leading_allows(rules: Rules) -> Rules:
     """Return the rules whose visitors all get in, since no stricter rule comes before them."""
     return tuple(takewhile(lambda rule: rule.action == ALLOW, rules))
 
@@ -46,15 +57,16 @@ def _admitted(rules: Rules) -> Rules:
 def _successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
     """Return the `pass` that replaces an `allow`, which opens nothing in its place, or the rule."""
     stricter = rule.behind_login
-    return stricter if rule not in new and stricter in new and stricter not in old else rule
+    is_replaced = rule not in new and stricter in new and stricter not in old
+    return stricter if is_replaced else rule
 
 
-def _opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+def _adding_opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
     # To pass on to the login is only then more than before, if another rule would refuse.
     return rule.action == ALLOW or (rule.action == PASS and _has(DENY, below))
 
 
-def _closes(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+def _removing_opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
     return rule.action == DENY or (rule.action == PASS and _has(ALLOW, below))
 
 
@@ -68,7 +80,7 @@ def _is_more_open(rule: AccessRule, other: AccessRule) -> bool:
 
 def _reordered(old: Rules, new: Rules) -> Iterator[str]:
     kept = [(rule, old.index(rule)) for rule in new if rule in old]
-    for (first, was_first), (second, was_second) in combinations(kept, 2):
-        is_turned = was_first > was_second
-        if is_turned and _is_more_open(first, second):
+    for (first, first_was_at), (second, second_was_at) in combinations(kept, 2):
+        is_swapped = first_was_at > second_was_at
+        if is_swapped and _is_more_open(first, second):
             yield f"{first.written} before {second.written}"

@@ -47,10 +47,10 @@ def parse_cidr(value: str) -> str:
     except ValueError:
         pass
     try:
-        right = ip_network(value, strict=False)
+        enclosing_range = ip_network(value, strict=False)
     except ValueError:
         raise ValueError("not an address range") from None
-    raise ValueError(f"an address inside a range. Write {right}")
+    raise ValueError(f"an address inside a range. Write {enclosing_range}")
 
 
 def normal_cidr(value: str) -> str:

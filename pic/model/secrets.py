@@ -54,11 +54,13 @@ class Stamp(NamedTuple):
     @property
     def title(self) -> str:
         """What a report calls it."""
-        return f"Secret {self.secret}" + (f" version {self.version}" if self.version else "")
+        if self.version:
+            return f"Secret {self.secret} version {self.version}"
+        return f"Secret {self.secret}"
 
     @classmethod
     def of(cls, text: str) -> "Stamp":
         """Return the stamp that `str` has written."""
-        secret, *rest = text.split(" ")
+        secret, *uid_and_version = text.split(" ")
         namespace, _, name = secret.partition("/")
-        return cls(namespace, name, *rest[:2])
+        return cls(namespace, name, *uid_and_version[:2])

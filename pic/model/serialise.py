@@ -23,10 +23,10 @@ def spec(value: Spec) -> Json:
     """Return `.spec` of a PangolinResource, exactly as pic sends it."""
     http = value.http
     targets = [target(entry) for entry in value.targets]
-    single = targets[0] if targets else None
-    tunnel = value.tunnel and present(
-        {"name": value.tunnel.name, "namespace": value.tunnel.namespace}
-    )
+    first_target = targets[0] if targets else None
+    tunnel = None
+    if value.tunnel is not None:
+        tunnel = present({"name": value.tunnel.name, "namespace": value.tunnel.namespace})
     return present(
         {
             "enabled": value.enabled,
@@ -42,7 +42,9 @@ def spec(value: Spec) -> Json:
                     "blockAccess": http.block_access,
                 }
             ),
-            "target" if value.single else "targets": single if value.single else targets,
+            # An object has one of these two fields, and `present` drops the other.
+            "target": first_target if value.single else None,
+            "targets": None if value.single else targets,
             "access": access.as_json(value.access.in_force),
         }
     )
@@ -53,9 +55,9 @@ def target(value: Backend) -> Json:
     result = route_json(value)
     check = value.health
     if check and check.enabled:
-        what = {"path": check.path} if check.mode == "http" else {"mode": check.mode}
+        path_or_mode = {"path": check.path} if check.mode == "http" else {"mode": check.mode}
         numbers = {"interval": check.interval, "port": check.port, "status": check.status}
-        result["healthCheck"] = present({**what, **numbers})
+        result["healthCheck"] = present({**path_or_mode, **numbers})
     return result
 
 
@@ -130,12 +132,13 @@ def source(value: Owner | Ref) -> Json:
 
 def place_json(key: tuple[str, str]) -> Json:
     """Return the namespace and the name of an object."""
-    return dict(zip(("namespace", "name"), key, strict=True))
+    namespace, name = key
+    return {"namespace": namespace, "name": name}
 
 
 def notice(value: Notice) -> Json:
     """Return one notice."""
-    return {
+    result: Json = {
         "level": value.level.value,
         "reason": value.reason.value,
         "object": {
@@ -144,10 +147,12 @@ def notice(value: Notice) -> Json:
             "name": value.about.name,
         },
         "host": value.host,
-        # A notice about a whole Ingress is about all of its hosts.
-        **({"hosts": list(value.hosts)} if value.hosts else {}),
-        "message": value.message,
     }
+    # A notice about a whole Ingress is about all of its hosts.
+    if value.hosts:
+        result["hosts"] = list(value.hosts)
+    result["message"] = value.message
+    return result
 
 
 Order = tuple[int, str, str, str, int]
@@ -175,8 +180,8 @@ EDITED = "-edited"
 def spec_hash(spec: Spec) -> str:
     """Return a text that is the same only for the same targets and the same access."""
     content = list(map(target, sorted(spec.targets, key=order)))
-    if kept := access.as_stored(spec.access.in_force):
-        content.append(kept)
+    if stored_access := access.as_stored(spec.access.in_force):
+        content.append(stored_access)
     digest = hashlib.sha256(canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
 
@@ -194,7 +199,7 @@ def is_of_old_release(text: str) -> bool:
 
 def held_json(held: Held) -> Json:
     """Return a change that waits for an acknowledgement as JSON."""
-    return {
+    result: Json = {
         "host": held.host,
         "verdict": held.verdict,
         "namespace": held.namespace,
@@ -202,5 +207,7 @@ def held_json(held: Held) -> Json:
         "insteadOf": held.new or None,
         "reason": held.reason,
         "digest": held.digest,
-        **({"togetherWith": list(held.together_with)} if held.together_with else {}),
     }
+    if held.together_with:
+        result["togetherWith"] = list(held.together_with)
+    return result

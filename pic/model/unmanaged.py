@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from pic.core.json_values import Raw, integer, sequence, text
-from pic.model.access import LOCKS, rule
+from pic.model.access import LOCKS, AccessRule, rule
 from pic.model.policy import OPEN, SECRETS, WORDS, AccessPolicy, Part
 
 # Longer lists count as unknown, so that nobody can fill the register from the dashboard.
@@ -25,17 +25,25 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     """
     if found is OPEN:
         return OPEN
-    others = {part for part in (Part.RULES, Part.EMAILS, *SECRETS) if part not in own.managed}
-    locks: dict[str, Any] = {part.value: "" for part in found.locks if part in others}
-    emails = found.emails if Part.EMAILS in others else None
-    rules = found.rules if Part.RULES in others else ()
-    is_unread = len(rules) > MOST or (Part.RULES in others and found.unread(Part.RULES))
+    unmanaged = {part for part in (Part.RULES, Part.EMAILS, *SECRETS) if part not in own.managed}
+    # An empty stamp says that someone else has set the password, the PIN or the basic login.
+    locks: dict[str, Any] = {part.value: "" for part in found.locks if part in unmanaged}
+    emails = None
+    if Part.EMAILS in unmanaged and found.emails is not None:
+        emails = found.emails[:MOST]
+    rules: tuple[AccessRule, ...] = ()
+    unknown: dict[Part, str] = {}
+    if Part.RULES in unmanaged:
+        if len(found.rules) > MOST or found.unread(Part.RULES):
+            unknown[Part.RULES] = UNREAD
+        else:
+            rules = found.rules
     kept = AccessPolicy(
-        rules=() if is_unread else rules,
-        emails=emails and emails[:MOST],
+        rules=rules,
+        emails=emails,
         certificate=found.certificate,
         shared=found.shared,
-        unknown={Part.RULES: UNREAD} if is_unread else {},
+        unknown=unknown,
         **locks,
     )
     return OPEN if kept == OPEN else kept
@@ -69,8 +77,11 @@ def as_json(policy: AccessPolicy) -> dict[str, object]:
         "certificate": policy.certificate,
         "sharedPolicy": policy.shared,
     }
-    whitelist = {} if policy.emails is None else {"whitelist": list(policy.emails)}
-    return {name: value for name, value in values.items() if value} | whitelist
+    stored: dict[str, object] = {name: value for name, value in values.items() if value}
+    # An empty whitelist is stored too, since it lets nobody pass.
+    if policy.emails is not None:
+        stored["whitelist"] = list(policy.emails)
+    return stored
 
 
 def from_json(value: Raw) -> AccessPolicy:
@@ -81,8 +92,8 @@ def from_json(value: Raw) -> AccessPolicy:
     """
     if not value:
         return OPEN
-    named = sequence(value.get("locks"), "locks")
-    locks: dict[str, Any] = {part.value: "" for part in SECRETS if part in named}
+    lock_names = sequence(value.get("locks"), "locks")
+    locks: dict[str, Any] = {part.value: "" for part in SECRETS if part in lock_names}
     emails = tuple(map(text, sequence(value.get("whitelist"), "whitelist")))
     return AccessPolicy(
         enabled=value.get("disabled") is not True,

@@ -9,13 +9,13 @@ from dataclasses import field, replace
 from pic.core.frozen import frozen
 from pic.model import rule_lists
 from pic.model.access import LOCKS
-from pic.model.policy import LOGINS, MEMBERS, SECRETS, AccessLevel, AccessPolicy, Part
+from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 
 # Digests are made of tokens, so no token may ever change.
 LOGIN = "login"
 BLOCK = "access block"
 SSO_ADDED = "sso added"
-_NOUNS = {Part.ROLES: "role", Part.USERS: "user", Part.EMAILS: "email"}
+_LIST_NOUNS = {Part.ROLES: "role", Part.USERS: "user", Part.EMAILS: "email"}
 
 
 @frozen
@@ -47,7 +47,11 @@ def widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
     """
     if before == after:
         return []
-    return [*_served(before, after), *_logins(before, after), *_rules(before, after)]
+    return [
+        *_lifted_barriers(before, after),
+        *_added_logins(before, after),
+        *_opened_rules(before, after),
+    ]
 
 
 def needing_approval(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
@@ -56,22 +60,39 @@ def needing_approval(before: AccessPolicy, wanted: AccessPolicy) -> list[Widenin
 
 
 def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
+    """Say whether pic deploys a widening without an approval."""
     if widening.token == SSO_ADDED:
-        # Ingresses whose whitelists share no address fall back on a login for administrators.
-        # Each role and user that comes with a login is a widening of its own.
-        is_named = bool(wanted.roles or wanted.users)
-        replaces_whitelist = wanted.emails is None and not widening.remark
-        is_told = is_named and (wanted.private or not before.locks)
-        return is_told or (not before.locks and (wanted.private or replaces_whitelist))
-    # To leave the internet is worth more than the rules of a host that anyone can open.
-    is_leaving = wanted.private and not before.has_login and not before.unread(Part.RULES)
-    is_public = (
-        is_leaving and replace(before, enabled=True, blocked=False).level is AccessLevel.PUBLIC
-    )
-    return widening.part is Part.RULES and is_public
+        return _may_add_sso(widening, before, wanted)
+    return widening.part is Part.RULES and _makes_public_host_private(before, wanted)
 
 
-def _served(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+def _may_add_sso(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
+    """Say whether `sso` needs no approval of its own at a host that has another login method.
+
+    `sso` by itself admits only Pangolin's administrators. Each role and user that comes with it is
+    a widening of its own, which does need an approval.
+    """
+    names_members = bool(wanted.roles or wanted.users)
+    if before.locks:
+        return names_members and wanted.private
+    # The old login is a whitelist alone. Ingresses whose whitelists share no address fall back on
+    # a login for administrators. The remark says that pic could not read the roles or the users.
+    replaces_whitelist = wanted.emails is None and not widening.remark
+    return names_members or wanted.private or replaces_whitelist
+
+
+def _makes_public_host_private(before: AccessPolicy, wanted: AccessPolicy) -> bool:
+    """Say whether a host that anyone could open, unless blocked or disabled, becomes private.
+
+    A private host has no rules. But to leave the internet is worth more than the rules of a host
+    that anyone can open.
+    """
+    if not wanted.private or before.has_login or before.unread(Part.RULES):
+        return False
+    return replace(before, enabled=True, blocked=False).level is AccessLevel.PUBLIC
+
+
+def _lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     if before.has_login and not after.has_login:
         yield Widening(Part.SSO, LOGIN)
     if before.blocked and not after.blocked:
@@ -86,7 +107,7 @@ def _served(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
         yield Widening(Part.SHARED, f"shared policy {before.shared} detached")
 
 
-def _logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each way in that joins a login: any one of them lets a visitor in."""
     if not before.has_login:
         return  # whoever passes a login passed before
@@ -96,37 +117,40 @@ def _logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
         elif stamp and not before.locks[lock]:
             yield Widening(lock, f"{LOCKS[lock]} replaced", "pic did not set the old one")
     if after.sso and not before.sso:
-        unread = next(filter(None, map(after.unread, MEMBERS)), "")
-        yield Widening(Part.SSO, SSO_ADDED, unread, way_in="sso")
-    yield from _members(before, after)
+        why_unread = after.unread(Part.ROLES) or after.unread(Part.USERS)
+        yield Widening(Part.SSO, SSO_ADDED, why_unread, way_in="sso")
+    yield from _added_members(before, after)
 
 
-def _members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
-    for part, noun in _NOUNS.items():
-        known = _passing(before, part)
-        for value in _passing(after, part):
-            if not _passes(value, known):
+def _added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+    for part, noun in _LIST_NOUNS.items():
+        admitted_before = _admitted(before, part)
+        for value in _admitted(after, part):
+            if not _is_among(value, admitted_before):
                 yield Widening(part, f"{noun} {value} added", way_in=f"{noun} {value}")
     for part, noun in ((Part.LINKS, "share link"), (Part.CLIENTS, "machine client")):
         if getattr(after, part) > getattr(before, part):
             yield Widening(part, f"{noun} added")
 
 
-def _passing(policy: AccessPolicy, part: Part) -> list[str]:
+def _admitted(policy: AccessPolicy, part: Part) -> list[str]:
     """Return the roles, users or addresses by which visitors pass the login."""
     is_in_force = policy.sso or part is Part.EMAILS
     return sorted(getattr(policy, part) or ()) if is_in_force else []
 
 
-def _passes(value: str, known: Collection[str]) -> bool:
+def _is_among(value: str, admitted: Collection[str]) -> bool:
     """Say whether a role, a user or an address is among some; `*@` stands for a whole domain."""
-    at = value.rfind("@")
-    return value in known or (at >= 0 and f"*{value[at:]}" in known)
+    if value in admitted:
+        return True
+    _, at_sign, domain = value.rpartition("@")
+    return bool(at_sign) and f"*@{domain}" in admitted
 
 
-def _rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
-    if (why := before.unread(Part.RULES)) and not after.unread(Part.RULES):
-        yield Widening(Part.RULES, "unread rules removed", why)
+def _opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+    why_unread = before.unread(Part.RULES)
+    if why_unread and not after.unread(Part.RULES):
+        yield Widening(Part.RULES, "unread rules removed", why_unread)
         return
     for phrase in rule_lists.openings(before.rules, after.rules, has_login=before.has_login):
         yield Widening(Part.RULES, phrase)
@@ -138,36 +162,47 @@ def restrict(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     It has no widening against `before`, and every part of `wanted` that only closes. The rules are
     one part: if their change opens anything, the old list stays as a whole.
     """
-    opening = {it.part for it in widenings(before, wanted)}
-    if not opening:
+    widened_parts = {it.part for it in widenings(before, wanted)}
+    if not widened_parts:
         return wanted
-    kept = wanted.taking(before, opening - LOGINS)
-    if not opening.isdisjoint(LOGINS):
+    kept = wanted.taking(before, widened_parts - LOGINS)
+    if not widened_parts.isdisjoint(LOGINS):
         kept = kept.taking(_common_login(before, wanted), LOGINS)
-    # A private host has members alone. One that needs anything else has to stay on the internet.
-    needs_more = kept.rules or kept.certificate or kept.shared or kept.emails is not None
-    if kept.private and not before.private and (needs_more or kept.locks or not kept.sso):
+    if kept.private and not before.private and not _can_be_private(kept):
         return replace(kept, private=False)
     return kept
 
 
+def _can_be_private(policy: AccessPolicy) -> bool:
+    """Say whether `sso`, with its roles and users, is the only way in that a policy controls.
+
+    A private host supports nothing else, so a host that needs more has to stay on the internet.
+    """
+    has_other_login = policy.emails is not None or policy.locks
+    has_other_protection = policy.rules or policy.certificate or policy.shared
+    return policy.sso and not has_other_login and not has_other_protection
+
+
 def _common_login(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     """Return the login that only those pass who pass both; the old one if no method is left."""
-    joining = {it.part for it in _logins(before, wanted)}
-    kept = wanted.taking(before, joining.intersection((Part.SSO, *SECRETS)))
-    for part in joining.intersection(_NOUNS):
-        old, new = _passing(before, part), _passing(wanted, part)
-        both = {it for it in (*old, *new) if _passes(it, old) and _passes(it, new)}
-        is_off = before.emails is None if part is Part.EMAILS else not before.sso
-        kept = (
-            kept.taking(before, [part])
-            if is_off
-            else _choosing(kept, part, tuple(sorted(both)), before)
-        )
+    widened_parts = {it.part for it in _added_logins(before, wanted)}
+    kept = wanted.taking(before, widened_parts.intersection((Part.SSO, *SECRETS)))
+    for part in widened_parts.intersection(_LIST_NOUNS):
+        was_in_force = before.emails is not None if part is Part.EMAILS else before.sso
+        common = _admitted_by_both(before, wanted, part)
+        if was_in_force and common != getattr(before, part):
+            kept = kept.setting(part, common)
+        else:
+            # `taking` keeps who manages the list, so a list of others does not become pic's.
+            kept = kept.taking(before, [part])
     return kept if kept.has_login else before
 
 
-def _choosing(kept: AccessPolicy, part: Part, value: object, before: AccessPolicy) -> AccessPolicy:
-    """Give a part a value. One that stays as others have set it does not become pic's by that."""
-    is_same = value == getattr(before, part)
-    return kept.taking(before, [part]) if is_same else kept.setting(part, value)
+def _admitted_by_both(before: AccessPolicy, wanted: AccessPolicy, part: Part) -> tuple[str, ...]:
+    """Return the roles, users or addresses that both policies admit, sorted.
+
+    For the whitelists `*@example.com` and `ann@example.com`, that is `ann@example.com`.
+    """
+    old = _admitted(before, part)
+    new = _admitted(wanted, part)
+    return tuple(sorted({it for it in (*old, *new) if _is_among(it, old) and _is_among(it, new)}))
