@@ -42,14 +42,16 @@ class Approvals:
             return []
         # Planning has accepted the digests of these already, so no report has shown them as held.
         approved = [it for it in changes if self.is_offered_move(it)]
-        changes = [it for it in changes if not self.is_offered_move(it)]
-        digests_by_change = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
-        # `zip` groups the digests by format. Each group gives one hash that approves all changes.
-        approves_all = self._use(
-            *(digest_of_all(set(it)) for it in zip(*digests_by_change, strict=True))
-        )
-        for change, digests in zip(changes, digests_by_change, strict=True):
-            if self._use(*digests) or approves_all:
+        others = [it for it in changes if not self.is_offered_move(it)]
+        # Each change has one digest in each format: the current one, and those of earlier releases.
+        digests_by_change = [(self._digests.of(it), *self._digests.earlier(it)) for it in others]
+        digests_by_format = zip(*digests_by_change, strict=True)
+        digests_for_all = [digest_of_all(set(it)) for it in digests_by_format]
+        approves_all = self._is_any_given(*digests_for_all)
+        self._mark_used(*digests_for_all)
+        for change, digests in zip(others, digests_by_change, strict=True):
+            if approves_all or self._is_any_given(*digests):
+                self._mark_used(*digests)
                 approved.append(change)
         return approved
 
@@ -69,14 +71,20 @@ class Approvals:
         """
         if not self._given:
             return []
-        digests = self._digests
         approved = []
-        for digest, of_one_cause in digests.for_all(warnings).items():
-            if self._use(digest):
+        for digest_for_all, of_one_cause in self._digests.for_all(warnings).items():
+            if self._is_any_given(digest_for_all):
+                self._mark_used(digest_for_all)
                 approved += of_one_cause
-        for it in warnings:
-            if self._use(digests.of(it), *digests.earlier(it), digests.earlier_warning(it)):
-                approved.append(it)
+        for warning in warnings:
+            digests = (
+                self._digests.of(warning),
+                *self._digests.earlier(warning),
+                self._digests.earlier_warning(warning),
+            )
+            if self._is_any_given(*digests):
+                self._mark_used(*digests)
+                approved.append(warning)
         return approved
 
     def of_first_release(
@@ -103,7 +111,13 @@ class Approvals:
         approved = [
             it for it in unchanged if it.subject.id in subjects_by_verdict.get(it.verdict, ())
         ]
-        return approved if approved and self._use(run.earlier_digest) else []
+        if not approved:
+            return []
+        run_digest = run.earlier_digest
+        if not self._is_any_given(run_digest):
+            return []
+        self._mark_used(run_digest)
+        return approved
 
     def report_unused(self, judged: Plan, notices: NoticeLog) -> None:
         """Warn of each digest that approves no change, and is not that of the whole run."""
@@ -119,10 +133,13 @@ class Approvals:
             )
             notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
 
-    def _use(self, *digests: str) -> bool:
-        """Say whether the run was given any of the digests, and mark those as used."""
-        self._unused.difference_update(digests)
+    def _is_any_given(self, *digests: str) -> bool:
+        """Say whether `pic:acknowledge` has at least one of the digests."""
         return not self._given.isdisjoint(digests)
+
+    def _mark_used(self, *digests: str) -> None:
+        """Note that the digests have approved something, so that `report_unused` skips them."""
+        self._unused.difference_update(digests)
 
     def _changes(self, plan: Plan) -> Changes:
         """Return what a plan would change, from which the digest of the whole run is made."""

@@ -54,14 +54,15 @@ class Digests:
         """
         subject = change.subject
         # A host that is still planned is replaced, so the digest covers what replaces it.
-        if change.verdict in REMOVALS and not (change.closes and subject.planned):
+        is_replaced = change.closes and subject.planned is not None
+        if change.verdict in REMOVALS and not is_replaced:
             # A block may reach the host while its removal is held, so access does not count.
             # A live host is identified by its uid, and any other subject by its `place`.
             live = subject.live
-            removed = live.uid if isinstance(live, LiveResource) else subject.place
-            result: list[object] = [subject.namespace, removed]
+            identity = live.uid if isinstance(live, LiveResource) else subject.place
+            result: list[object] = [subject.namespace, identity]
         else:
-            result = [change.difference, self._result(subject)]
+            result = [change.difference, self._planned_values(subject)]
         if change.cause:
             result.append(change.tokens)
         if change.loses:
@@ -74,7 +75,8 @@ class Digests:
         by_cause: dict[str, list[GuardedChange]] = {}
         for warning in warnings:
             by_cause.setdefault(warning.cause, []).append(warning)
-        return {digest_of_all(map(self.of, it)): it for it in by_cause.values() if len(it) > 1}
+        groups = [group for group in by_cause.values() if len(group) > 1]
+        return {digest_of_all(map(self.of, group)): group for group in groups}
 
     def earlier(self, change: GuardedChange) -> tuple[str, str, str]:
         """Return the digests that the releases 0.3, 0.2 and those before gave a change.
@@ -84,13 +86,13 @@ class Digests:
         Release 0.3 differs only for a change at a proxy. None of them, nor 0.4, covers a loss.
         """
         entry = change.subject.entry
-        legacy = change.legacy_difference
-        difference = legacy if change.cause else change.difference
-        return (
-            self.of(replace(change, difference=difference, cause="", loses=())),
-            self._hash(change, *legacy, entry.serial, entry.since),
-            self._hash(change, *(change.older_difference or legacy), entry.serial, entry.since),
-        )
+        difference_0_2 = change.legacy_difference
+        difference_0_3 = difference_0_2 if change.cause else change.difference
+        difference_0_1 = change.older_difference or difference_0_2
+        digest_0_3 = self.of(replace(change, difference=difference_0_3, cause="", loses=()))
+        digest_0_2 = self._hash(change, *difference_0_2, entry.serial, entry.since)
+        digest_0_1 = self._hash(change, *difference_0_1, entry.serial, entry.since)
+        return digest_0_3, digest_0_2, digest_0_1
 
     def earlier_warning(self, warning: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
@@ -100,8 +102,9 @@ class Digests:
 
     def _hash(self, change: GuardedChange, *values: object) -> str:
         """Return a hash of the cluster, the stack, the subject, the verdict and some values."""
-        stack = self.request.snapshot.cluster_id, self.request.memory.ownership.stack
-        return digest_of(*stack, change.subject.id, change.verdict, *values)
+        cluster_id = self.request.snapshot.cluster_id
+        stack = self.request.memory.ownership.stack
+        return digest_of(cluster_id, stack, change.subject.id, change.verdict, *values)
 
     def _entry(self, subject: Subject) -> AnyEntry:
         """Return the register entry whose serial and time go into the digests of a subject."""
@@ -116,7 +119,7 @@ class Digests:
         register = self.request.memory.register
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
-    def _result(self, subject: Subject) -> list[object]:
+    def _planned_values(self, subject: Subject) -> list[object]:
         """Return the planned values that a digest covers; empty if the subject is not planned.
 
         For a DNS record, they are the first owner's namespace and the address. For a host, they are
@@ -126,17 +129,18 @@ class Digests:
         if planned is None:
             return []
         if not isinstance(planned, Resource):
-            return [[it.namespace for it in planned.owners[:1]], planned.ip]
-        return [planned.namespace, protections.in_full(planned.spec.policy), self._routes(planned)]
+            first_namespace = [it.namespace for it in planned.owners[:1]]
+            return [first_namespace, planned.ip]
+        return [planned.namespace, protections.in_full(planned.spec.policy), self._sharers(planned)]
 
-    def _routes(self, planned: Resource) -> list[str]:
+    def _sharers(self, planned: Resource) -> list[str]:
         """Return the sorted names of the tenants, sources and proxy routes that share a host.
 
         The sources count only if there are several. The list is empty for an ordinary host.
         """
-        routes = set(planned.tenants)
+        sharers = set(planned.tenants)
         if len(planned.owners) > 1:
-            routes.update(it.about.title for it in planned.owners)
+            sharers.update(it.about.title for it in planned.owners)
         if self.routes_at_proxy:
-            routes.update(self.routes_at_proxy(planned))
-        return sorted(routes)
+            sharers.update(self.routes_at_proxy(planned))
+        return sorted(sharers)

@@ -9,7 +9,7 @@ pic has declared it, the register and the state have it, and would otherwise mak
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from pic.model.notices import Verdict
 from pic.model.register import AWAITED, INFERRED
@@ -31,17 +31,18 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
     name = change.subject.id
     register = memory.register
     entry = register.hosts.get(name) or register.records.get(name)
-    current = _mark(change.verdict, memory.limits.settings)
-    if entry is None or not current:
+    current_mark = _mark(change.verdict, memory.limits.settings)
+    if entry is None or not current_mark:
         return False
-    marks = (it for it in entry.held if it.startswith(f"{change.verdict}:"))
-    return any(not _is_raised(mark, current) for mark in marks)
+    old_marks = (it for it in entry.held if it.startswith(f"{change.verdict}:"))
+    return any(not _is_raised(old_mark, current_mark) for old_mark in old_marks)
 
 
 def _is_raised(old_mark: str, new_mark: str) -> bool:
     """Say whether any number of a limit has grown, as from `removed:5/0.2` to `removed:5/0.5`."""
-    old, new = (map(float, _NUMBER.findall(it)) for it in (old_mark, new_mark))
-    return any(now > before for before, now in zip(old, new, strict=False))
+    old_numbers = map(float, _NUMBER.findall(old_mark))
+    new_numbers = map(float, _NUMBER.findall(new_mark))
+    return any(new > old for old, new in zip(old_numbers, new_numbers, strict=False))
 
 
 def after(
@@ -69,17 +70,27 @@ def after(
         # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
         if mark and not (change.passes_in_time or change.tokens or change.closes):
             marks.setdefault(change.subject.id, set()).add(mark)
-    # `INFERRED` marks a subject that pic knows only by its marker, and whose source may still
-    # arrive. Each run sets it anew. `AWAITED` marks an entry that was copied from the old cluster,
-    # so its owner is known.
+    for name in _inferred_ids(builder, hosts, records):
+        marks.setdefault(name, set()).add(INFERRED)
+    return {name: tuple(sorted(marks[name])) for name in marks}
+
+
+def _inferred_ids(
+    builder: PlanBuilder, hosts: HostSubjects, records: RecordSubjects
+) -> Iterator[str]:
+    """Yield the ids of the hosts and DNS records that get the mark `INFERRED`, anew in each run.
+
+    The run declares them without a source, which may still arrive, and pic knows them only by their
+    marker. An entry with the mark `AWAITED` is left out: it was copied from the old cluster, so its
+    owner is known.
+    """
     without_source = (
         *(hosts.live(name) for name, it in builder.resources.items() if not it.owners),
         *(records.live(name) for name, it in builder.records.items() if not it.owners),
     )
     for subject in without_source:
         if subject and subject.is_awaited and AWAITED not in subject.entry.held:
-            marks.setdefault(subject.id, set()).add(INFERRED)
-    return {name: tuple(sorted(marks[name])) for name in marks}
+            yield subject.id
 
 
 def _follows_sources(name: str, builder: PlanBuilder) -> bool:

@@ -124,7 +124,8 @@ class PlanBuilder:
         Such a host may have the backend of one namespace and the password of the other. It is
         blocked if it has a lock or still leads to the old backend.
         """
-        for resource in [it for it in self.resources.values() if it.held and not it.port]:
+        kept_hosts = [it for it in self.resources.values() if it.held and not it.port]
+        for resource in kept_hosts:
             host = hosts.live(resource.host)
             if host is None or not host.is_moving:
                 continue
@@ -161,8 +162,9 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
     given up, or for a held take-over. Any other host gets the planned changes that are not held.
     """
     by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
-    if host_to_remove := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
-        return as_it_is(host_to_remove)
+    for verdict in REMOVALS:
+        if verdict in by_verdict:
+            return as_it_is(by_verdict[verdict])
     host = next(iter(by_verdict.values()))
     resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict:
@@ -193,8 +195,9 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         # let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
         wanted = _without_locks(resource, host, foreign_locks)
-    opens = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
-    if opens and host.entry.proxy and any(it.tokens for it in changes):
+    may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
+    has_change_at_proxy = any(it.tokens for it in changes)
+    if may_open and host.entry.proxy and has_change_at_proxy:
         # The host stays at its old proxy, and the guard has judged only the routes of the new way.
         held_parts = frozenset(Part)
     # The held parts stay as they were approved, and all others follow the plan.
@@ -300,7 +303,8 @@ def _hold_widenings(
     # would end by itself in the next run if it dropped that lock.
     drops_lock = bool(policy.locks.keys() - in_force.locks.keys())
     ends_itself = drops_lock and not needing_approval(in_force, wanted)
-    if policy.private == in_force.private and not (widenings(allowed, in_force) or ends_itself):
+    can_be_written = policy.private == in_force.private and not widenings(allowed, in_force)
+    if can_be_written and not ends_itself:
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
@@ -329,6 +333,7 @@ def _without_unwritable_locks(
         kept_by_pangolin = {}
     for lock, stamp in policy.locks.items():
         # The stamp differs if no source asks for this version of the Secret any more.
-        if stamp and stamp != wanted.locks.get(lock) and lock not in kept_by_pangolin:
+        is_unwritable = bool(stamp) and stamp != wanted.locks.get(lock)
+        if is_unwritable and lock not in kept_by_pangolin:
             policy = policy.setting(lock, None)
     return policy

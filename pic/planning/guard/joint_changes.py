@@ -16,11 +16,11 @@ from pic.planning.ownership import moves
 
 def by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
     """Return the changes of each host, without removals, which always stand alone."""
-    found = defaultdict(list)
+    changes_by_host = defaultdict(list)
     for change in changes:
         if isinstance(change.subject, HostSubject) and change.verdict not in REMOVALS:
-            found[change.subject.id].append(change)
-    return dict(found)
+            changes_by_host[change.subject.id].append(change)
+    return dict(changes_by_host)
 
 
 def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
@@ -34,8 +34,8 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
         return True
     if change.verdict is Verdict.MOVED and host.planned_move() and not change.foreign_locks:
         return can_move(others)
-    outcome = hold(others)
-    resource = outcome.remembered
+    outcome_if_approved = hold(others)
+    resource = outcome_if_approved.remembered
     # A host without an entry keeps nothing, and the entry of a closed host stays as it is.
     if resource is None or (resource.held and host.is_closed):
         return False
@@ -43,7 +43,8 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
         # The register keeps an approval at a proxy, but only for the owners that it has.
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
         return not (resource.held and has_new_owners)
-    return outcome != hold([*others, change])
+    outcome_if_held = hold([*others, change])
+    return outcome_if_approved != outcome_if_held
 
 
 def can_move(held: Sequence[GuardedChange]) -> bool:

@@ -62,6 +62,22 @@ def judge(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
 
 
 @frozen
+class _Findings:
+    """The changes that need an approval, before any digest is looked at.
+
+    Attributes:
+        of_hosts: The verdicts on the hosts.
+        of_records: The verdicts on the DNS records.
+        deletions: What the hosts that would be deleted have to lose. Its `changes` is the complete
+            list: those of both verdicts, those at proxies, take-overs, and deletions.
+    """
+
+    of_hosts: Verdicts
+    of_records: Verdicts
+    deletions: Deletions
+
+
+@frozen
 class _Decision:
     """Which of the changes that need an approval have one, and which are held.
 
@@ -103,62 +119,78 @@ class _Guard:
         records = {record_id(record): record for record in desired.records}
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
         self._shared_host_guard = _shared_host_guard(request, self._hosts, desired, notices)
-        self._digests = Digests(
-            request, self._shared_host_guard.routes if self._shared_host_guard else None, {}
-        )
+        routes_at_proxy = self._shared_host_guard.routes if self._shared_host_guard else None
+        self._digests = Digests(request, routes_at_proxy, {})
         self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
-        # The owner of such a host still asks for it, so it must never count as removed.
-        offered = set(self._desired.approved_moves)
-        first = host_verdicts, record_verdicts, examined = self._verdicts(offered)
-        # `offers` has the warnings about routes that a proxy exposes already.
+        # The old owner of an offered move still asks for the host, so it never counts as removed.
+        offered_moves = set(self._desired.approved_moves)
+        first_findings = self._find_changes(offered_moves)
+        # `offers` has the warnings about what visitors can reach at a proxy already.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
-        approved = self._approvals.of_held(examined.changes) + self._approvals.of_warnings(warnings)
-        # pic's first release had one digest for a whole run. If the run removes everything, that
-        # digest only lifts the refusal, and approves no held change.
-        if not (host_verdicts.nothing_survives or record_verdicts.nothing_survives):
-            approved += self._approvals.of_first_release(examined.changes, self._desired)
-        given = set(map(self._digests.of, approved))
+        approved = self._with_given_digest(first_findings, warnings)
+        given_digests = set(map(self._digests.of, approved))
         while True:
             # A subject that its owner has given up counts as removed until its move is approved.
             # An approved move is no removal, so it must not count against the other removals.
-            moved = offered | ids_of(it for it in approved if it.is_given_up)
-            verdicts = first if moved == offered else self._verdicts(moved)
-            host_verdicts, record_verdicts, examined = verdicts
+            approved_moves = offered_moves | ids_of(it for it in approved if it.is_given_up)
+            findings = first_findings
+            if approved_moves != offered_moves:
+                findings = self._find_changes(approved_moves)
+            changes = findings.deletions.changes
             approved_digests = set(map(self._digests.of, approved))
-            held = [it for it in examined.changes if self._digests.of(it) not in approved_digests]
+            held = [it for it in changes if self._digests.of(it) not in approved_digests]
             # A change that this run would not declare stays held, and its digest stays unused. That
             # may in turn stop another change of its host.
             held_by_host = joint_changes.by_host(held)
-            stuck_moves = {
-                host: digest
-                for host, digest in self._desired.approved_moves.items()
-                if host in held_by_host and not joint_changes.can_move(held_by_host[host])
-            }
+            stuck_moves = self._stuck_moves(held_by_host)
             passing = [it for it in approved if self._passes(it, held_by_host, stuck_moves)]
             if len(passing) == len(approved):
                 break
             approved = passing
-        held = [
-            replace(it, reason=it.reason + _TOGETHER) if self._digests.of(it) in given else it
-            for it in held
-        ]
+        held = [self._with_joint_note(it, given_digests) for it in held]
         # Another namespace gets a closed host only as a new resource, in a later run.
         deleted = ids_of(it for it in approved if it.closes)
-        held += [it for it in examined.postponed if it.subject.id in deleted]
+        held += [it for it in findings.deletions.postponed if it.subject.id in deleted]
         approved_ids = ids_of(approved).union(self._desired.approved_owners) - stuck_moves.keys()
         return _Decision(
-            host_verdicts,
-            record_verdicts,
-            examined,
+            findings.of_hosts,
+            findings.of_records,
+            findings.deletions,
             approved,
             held,
             warnings,
             approved_ids,
             stuck_moves,
         )
+
+    def _with_given_digest(
+        self, findings: _Findings, warnings: Sequence[GuardedChange]
+    ) -> list[GuardedChange]:
+        """Return the changes and warnings for which the user has given a digest."""
+        changes = findings.deletions.changes
+        approved = self._approvals.of_held(changes) + self._approvals.of_warnings(warnings)
+        # pic's first release, before 0.1.0, had one digest for a whole run. If the run removes
+        # everything, that digest only lifts the refusal, and approves no held change.
+        if not (findings.of_hosts.nothing_survives or findings.of_records.nothing_survives):
+            approved += self._approvals.of_first_release(changes, self._desired)
+        return approved
+
+    def _stuck_moves(self, held_by_host: Mapping[str, Sequence[GuardedChange]]) -> dict[str, str]:
+        """Return the digest of each approved offered move that a held change stops, by host."""
+        return {
+            host: digest
+            for host, digest in self._desired.approved_moves.items()
+            if host in held_by_host and not joint_changes.can_move(held_by_host[host])
+        }
+
+    def _with_joint_note(self, held: GuardedChange, given_digests: set[str]) -> GuardedChange:
+        """Return a held change. If the user has approved it, its reason says why it still waits."""
+        if self._digests.of(held) in given_digests:
+            return replace(held, reason=held.reason + _TOGETHER)
+        return held
 
     def _passes(
         self,
@@ -173,15 +205,14 @@ class _Guard:
         host = change.subject.id
         return host not in stuck_moves and joint_changes.can_pass(change, held.get(host, ()))
 
-    def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts, Deletions]:
-        """Return the verdicts on hosts and on records, and the examination of their deletions.
+    def _find_changes(self, approved_moves: Collection[str]) -> _Findings:
+        """Return all changes of hosts and DNS records that need an approval.
 
-        The last has all changes that need an approval. `moved` has the hosts and records whose move
-        is approved.
+        `approved_moves` has the ids of the hosts and records whose move is approved.
         """
         request = self._request
-        of_hosts = Verdicts(request, self._hosts, self._desired, moved)
-        of_records = Verdicts(request, self._records, self._desired, moved)
+        of_hosts = Verdicts(request, self._hosts, self._desired, approved_moves)
+        of_records = Verdicts(request, self._records, self._desired, approved_moves)
         changes = of_hosts.changes + of_records.changes
         if self._shared_host_guard:
             # Behind a proxy, a change that exposes further routes needs an approval.
@@ -190,11 +221,8 @@ class _Guard:
             from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
 
             changes = take_overs.with_reach(changes, request, self._hosts)
-        return (
-            of_hosts,
-            of_records,
-            Deletions(request, self._hosts, self._desired, of_hosts, changes),
-        )
+        host_deletions = Deletions(request, self._hosts, self._desired, of_hosts, changes)
+        return _Findings(of_hosts, of_records, host_deletions)
 
     def declare(self, decision: _Decision) -> PlanBuilder:
         """Return what the run declares: the desired state without the held changes.
@@ -253,11 +281,14 @@ class _Guard:
             by_hand = hand_made.access(live, self._request.memory)
             if by_hand.sso and declared.sso and not asked.sso:
                 set_by_others = replace(set_by_others, sso=True)
-            if rules := [
+            copied_rules = [
                 it for it in by_hand.rules if it in declared.rules and it not in asked.rules
-            ]:
-                set_by_others = replace(set_by_others, rules=tuple(rules[: unmanaged.MOST]))
-        return resource if set_by_others is OPEN else replace(resource, unmanaged=set_by_others)
+            ]
+            if copied_rules:
+                set_by_others = replace(set_by_others, rules=tuple(copied_rules[: unmanaged.MOST]))
+        if set_by_others is OPEN:
+            return resource
+        return replace(resource, unmanaged=set_by_others)
 
     def remember(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
         """Return the register that the run writes; None if the run may not write one."""
@@ -267,18 +298,7 @@ class _Guard:
         snapshot = request.snapshot
         # Pangolin's list of roles and users, if the run has read it.
         members = snapshot.published.members if snapshot.published else None
-        approved_removals = ids_of(it for it in decision.approved if it.verdict in REMOVALS)
-        # The cause of each removal that is exempt from the limit. All others count as pic's own.
-        removed_by = {
-            **dict.fromkeys(hosts.garbage_collected(builder.resources), GoneBy.KUBERNETES),
-            **{it.id: GoneBy.OWNER for it in of_hosts.removed if of_hosts.is_exempt(it)},
-            **{
-                it.id: GoneBy.OWNER
-                for it in decision.of_records.removed
-                if self._records.loses_conflict(it)
-            },
-            **dict.fromkeys(approved_removals, GoneBy.ACKNOWLEDGED),
-        }
+        removed_by = self._removed_by(decision, builder)
         # These hosts are removed because another stack had them first.
         lost_to_other_stack = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
         memory = request.memory.for_next_register(
@@ -309,6 +329,24 @@ class _Guard:
             default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
             closed=builder.closed,
         ).register(builder.resources, builder.records, removed_by)
+
+    def _removed_by(self, decision: _Decision, builder: PlanBuilder) -> dict[str, GoneBy]:
+        """Return who has caused each removal that is exempt from the limit, by host or record id.
+
+        The register counts all other removals as pic's own. If several causes apply, the last of
+        those below is recorded.
+        """
+        garbage_collected = self._hosts.garbage_collected(builder.resources)
+        removed_by = dict.fromkeys(garbage_collected, GoneBy.KUBERNETES)
+        for host in decision.of_hosts.removed:
+            if decision.of_hosts.is_exempt(host):
+                removed_by[host.id] = GoneBy.OWNER
+        for record in decision.of_records.removed:
+            if self._records.loses_conflict(record):
+                removed_by[record.id] = GoneBy.OWNER
+        for name in ids_of(it for it in decision.approved if it.verdict in REMOVALS):
+            removed_by[name] = GoneBy.ACKNOWLEDGED
+        return removed_by
 
     def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
         """Log a notice for each held change, and return the judged plan.
@@ -343,7 +381,9 @@ class _Guard:
             asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held_changes)},
             # The same changes, with the digests that earlier releases printed for them.
             held_earlier=tuple(
-                _as_held(it, old) for it in held_changes for old in digests.earlier(it)
+                _as_held(change, digest)
+                for change in held_changes
+                for digest in digests.earlier(change)
             ),
             at_stake=frozenset(decision.deletions.at_stake),
             closing={} if request.protects_only else decision.deletions.closing,
@@ -430,7 +470,8 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
         fate = "blocked" if name in builder.resources else "not published"
         note = f"{builder.withheld[name].why}, so the host is {fate} until you approve"
         change = replace(change, reason=f"{change.reason}. {note}", is_withheld=True)
-    if not change.is_given_up or name in builder.resources or name in builder.records:
+    is_declared = name in builder.resources or name in builder.records
+    if is_declared or not change.is_given_up:
         return change
     fate = "is removed" if live else "is not published"
     if isinstance(live, LiveResource):
@@ -454,11 +495,11 @@ def _kept_live(
             f" expose the host: {why}"
         )
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
-    return {
-        host: live_form(live_objects[0])
-        for host in failed_moves + sorted(desired.rerouted.difference(resources))
-        if (live_objects := inventory.ours_for(host))
-    }
+    kept = {}
+    for host in failed_moves + sorted(desired.rerouted.difference(resources)):
+        if live_objects := inventory.ours_for(host):
+            kept[host] = live_form(live_objects[0])
+    return kept
 
 
 def _notice(change: GuardedChange) -> Notice:

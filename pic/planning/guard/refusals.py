@@ -113,7 +113,8 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
     if not _is_approved(changes, settings):
         # The next run needs the digests that this run was given, and the new one.
-        remedy = Approve(",".join(filter(None, (settings.acknowledge, changes.digest))))
+        needed_digests = [it for it in (settings.acknowledge, changes.digest) if it]
+        remedy = Approve(",".join(needed_digests))
         text = _with_approval([text], settings, wording.approval(remedy.digest))
         raise RefusedError(text, digest=changes.digest, remedy=remedy)
 
@@ -158,9 +159,11 @@ def check_cluster(cluster_id: str, settings: Settings, connection: str = "") -> 
     Raises:
         RefusedError: The cluster is not the one of `pic:clusterId`.
     """
+    refusal = next(_wrong_cluster(cluster_id, settings), None)
+    if refusal is None:
+        return
     connection_note = f"The {connection}. " if connection else ""
-    for refusal in _wrong_cluster(cluster_id, settings):
-        raise RefusedError(f"{refusal.message}\n{connection_note}Nothing was changed.")
+    raise RefusedError(f"{refusal.message}\n{connection_note}Nothing was changed.")
 
 
 def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
@@ -168,13 +171,13 @@ def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     # On a wrong cluster, every object of the stack is missing. An engine that compares its state
     # with that cluster ends with an empty state, so no approval allows it.
     if settings.cluster_id and settings.cluster_id != cluster_id:
-        choice = f"{wording.setting('context')} and KUBECONFIG"
+        what_to_check = f"{wording.setting('context')} and KUBECONFIG"
         # pic runs inside a user's Pulumi program, where a provider chooses the cluster.
         if wording.is_component():
-            choice = "the kubeconfig and context of the Kubernetes provider"
+            what_to_check = "the kubeconfig and context of the Kubernetes provider"
         yield Refusal(
             f"This is cluster {cluster_id or '(unknown)'}, but the stack belongs to"
-            f" {settings.cluster_id} ({wording.setting('clusterId')}). Check {choice}."
+            f" {settings.cluster_id} ({wording.setting('clusterId')}). Check {what_to_check}."
             f" {rebuild.advice(settings, [Set('clusterId', cluster_id)])}.",
             acknowledgeable=False,
         )
@@ -202,13 +205,13 @@ def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
             acknowledgeable=False,
         )
     if changes.same_marker_stack:
-        new_id = f"remove its {wording.setting('stackId')} and run {wording.command('init')}"
+        get_new_id = f"remove its {wording.setting('stackId')} and run {wording.command('init')}"
         if wording.is_component():
-            new_id = f"give it another {wording.setting('stackId')}"
+            get_new_id = f"give it another {wording.setting('stackId')}"
         yield Refusal(
             f"Stack {changes.same_marker_stack} has the same {wording.setting('stackId')} and"
             " nearly the same name, so Pangolin cannot tell their resources apart. If this stack is"
-            f" new, {new_id}. If it replaces the other stack, {wording.step(Adopt())}.",
+            f" new, {get_new_id}. If it replaces the other stack, {wording.step(Adopt())}.",
             acknowledgeable=False,
         )
 
@@ -221,20 +224,33 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
     # A closed host counts only if it is listed, as by `pic destroy`.
     host_count = max(changes.live_count - changes.closed_count, len(hosts))
     records = [f"{it.host} ({it.ip})" for it in changes.records.removed]
-    for none_survives, noun, count, removals in (
-        (changes.no_host_survives, "host", host_count, hosts),
-        (changes.no_record_survives, "DNS record", changes.records.live_count, records),
-    ):
-        if none_survives:
-            what = f"The only live {noun}" if count == 1 else f"All {count} live {noun}s"
-            # Some removals are held, because pic has not seen their sources, which may still
-            # arrive.
-            if changes.held and len(removals) < count:
-                what = f"All {noun}s that pic has seen with a source"
-            yield Refusal(f"{what} would be removed: {_listed(removals)}.")
+    if changes.no_host_survives:
+        yield _all_removed("host", hosts, live_count=host_count, has_holds=bool(changes.held))
+    if changes.no_record_survives:
+        record_count = changes.records.live_count
+        yield _all_removed(
+            "DNS record", records, live_count=record_count, has_holds=bool(changes.held)
+        )
+
+
+def _all_removed(noun: str, removed: Sequence[str], *, live_count: int, has_holds: bool) -> Refusal:
+    """Return a refusal such as "All 2 live hosts would be removed: a.example.com, b.example.com".
+
+    `noun` is "host" or "DNS record". `has_holds` says whether the run holds any change.
+    """
+    if has_holds and len(removed) < live_count:
+        # Some removals are held, because pic has not seen their sources, which may still arrive.
+        what = f"All {noun}s that pic has seen with a source"
+    elif live_count == 1:
+        what = f"The only live {noun}"
+    else:
+        what = f"All {live_count} live {noun}s"
+    return Refusal(f"{what} would be removed: {_listed(removed)}.")
 
 
 def _listed(names: Sequence[str]) -> str:
     """Return the first `MAX_LISTED` names, and how many more there are."""
     shown = ", ".join(names[:MAX_LISTED])
-    return f"{shown} and {len(names) - MAX_LISTED} more" if len(names) > MAX_LISTED else shown
+    if len(names) > MAX_LISTED:
+        return f"{shown} and {len(names) - MAX_LISTED} more"
+    return shown

@@ -32,7 +32,8 @@ def restrict(
         request.memory,
         owner_references=request.settings.owner_references,
     ).names
-    for name in {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}:
+    all_hosts = {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}
+    for name in all_hosts:
         host = hosts.live(name)
         if host is None:
             builder.put(name, Hold(None))
@@ -40,7 +41,8 @@ def restrict(
         elif host.live and (host.namespace, name) in desired.closed_ports:
             # Pangolin has no block for a port, and a refused run deletes nothing.
             port = live_form(host.live)
-            builder.put(name, Hold(replace(port, spec=replace(port.spec, enabled=False))))
+            disabled_port = replace(port, spec=replace(port.spec, enabled=False))
+            builder.put(name, Hold(disabled_port))
         elif name in changed:
             builder.put(name, _only_protected(host, builder))
             if name in builder.resources:

@@ -133,7 +133,7 @@ class HostSubject:
     @property
     def digest_place(self) -> str:
         """The host's namespace and access in the words of a digest of release 0.2."""
-        return _for_digest(self.namespace, self.entry.declared)
+        return _place_in_0_2_digest(self.namespace, self.entry.declared)
 
     @property
     def about(self) -> Ref:
@@ -156,23 +156,31 @@ class HostSubject:
         planned = self.planned
         if planned is None or not moves.is_move(entry, planned):
             return None
-        old, new = _with_stack(entry.namespace, self.stack), planned.namespace
-        for_digest = _for_digest(old, entry.declared), _for_digest(new, planned.spec.policy)
+        old_owner = _with_stack(entry.namespace, self.stack)
+        new_owner = planned.namespace
+        difference_0_2 = (
+            _place_in_0_2_digest(old_owner, entry.declared),
+            _place_in_0_2_digest(new_owner, planned.spec.policy),
+        )
         source = planned.owners[0].about.title
         reason = f"{source} asks for the host from another namespace"
-        before, after = self.approved, effective_access.after(planned, self.current)
+        old_access = self.approved
+        new_access = effective_access.after(planned, self.current)
         # Behind a Gateway, the owners are the tenants, and not the namespace of the object.
         if moves.changes_owners(entry, planned):
-            old = _with_stack(entry.owners_in_words, self.stack)
+            old_owner = _with_stack(entry.owners_in_words, self.stack)
             if planned.tenants:
-                new = " and ".join(planned.tenants)
-                reason = f"the routes of {new} ask for the host through {source}"
+                new_owner = " and ".join(planned.tenants)
+                reason = f"the routes of {new_owner} ask for the host through {source}"
         elif self.live:
             # The owners' block or first login is deployed during the hold. The move is measured
             # from there, so that the next run finds the same digest.
-            before = restrict(before, after)
-        difference = f"{old} ({protections.shown(before)})", f"{new} ({protections.shown(after)})"
-        return GuardedChange(Verdict.MOVED, self, difference, reason, difference_0_2=for_digest)
+            old_access = restrict(old_access, new_access)
+        difference = (
+            f"{old_owner} ({protections.shown(old_access)})",
+            f"{new_owner} ({protections.shown(new_access)})",
+        )
+        return GuardedChange(Verdict.MOVED, self, difference, reason, difference_0_2=difference_0_2)
 
     def foreign_secrets(self) -> dict[Part, str]:
         """Return each lock that would newly use a Secret outside the owners' namespaces.
@@ -184,18 +192,18 @@ class HostSubject:
         if planned is None or not planned.tenants or not self.entry.owners:
             return {}
         # The Gateway may name a Secret for all its hosts, and a Secret in use has been approved.
-        trusted = {planned.namespace, *planned.tenants}
-        in_force = self.entry.access.locks
+        trusted_namespaces = {planned.namespace, *planned.tenants}
+        locks_in_force = self.entry.access.locks
         # The entry of a withheld host also has locks that pic removed, such as a former owner's.
         if self.entry.withheld:
             live_locks = self.live.policy.locks if self.live else {}
-            in_force = {lock: it for lock, it in in_force.items() if lock in live_locks}
-        in_use = {Stamp.of(it).secret for it in in_force.values()}
+            locks_in_force = {lock: it for lock, it in locks_in_force.items() if lock in live_locks}
+        secrets_in_use = {Stamp.of(it).secret for it in locks_in_force.values()}
         stamps = {Part(lock): Stamp.of(it) for lock, it in planned.spec.access.locks.items()}
         return {
-            lock: it.secret
-            for lock, it in stamps.items()
-            if it.namespace not in trusted and it.secret not in in_use
+            lock: stamp.secret
+            for lock, stamp in stamps.items()
+            if stamp.namespace not in trusted_namespaces and stamp.secret not in secrets_in_use
         }
 
     def other_tunnel(self) -> Difference | None:
@@ -206,7 +214,8 @@ class HostSubject:
         """
         if self.planned is None or self.planned.held:
             return None
-        old, new = self.entry.tunnel, tunnel_of(self.planned)
+        old = self.entry.tunnel
+        new = tunnel_of(self.planned)
         if old and new and old.partition("/")[0] != new.partition("/")[0]:
             return old, new
         return None
@@ -217,10 +226,13 @@ class HostSubject:
             return None
         if self.has_former_backend:
             return None  # its move has passed the guard, and only has to be finished
-        old, new = self.live.spec, self.planned.spec
-        loses_site = old.tunnel and new.tunnel and set(old.tunnel.sites) - set(new.tunnel.sites)
-        loses_backend = set(map(_ADDRESS, old.targets)) - set(map(_ADDRESS, new.targets))
-        if loses_site or loses_backend:
+        old = self.live.spec
+        new = self.planned.spec
+        loses_site = False
+        if old.tunnel and new.tunnel:
+            loses_site = not set(old.tunnel.sites).issubset(new.tunnel.sites)
+        lost_backends = set(map(_ADDRESS, old.targets)) - set(map(_ADDRESS, new.targets))
+        if loses_site or lost_backends:
             return moves.backends_in_words(old), moves.backends_in_words(new)
         return None
 
@@ -230,10 +242,15 @@ class HostSubject:
         `addresses` has both lists of backends in words. A result reads like `10.0.0.1:80 through
         home`.
         """
-        old, new = (it and it.spec.tunnel for it in (self.live, self.planned))
-        if not (old and new) or old.name == new.name:
+        old_tunnel = self.live.spec.tunnel if self.live else None
+        new_tunnel = self.planned.spec.tunnel if self.planned else None
+        if not old_tunnel or not new_tunnel or old_tunnel.name == new_tunnel.name:
             return addresses
-        return f"{addresses[0]} through {old.name}", f"{addresses[1]} through {new.name}"
+        old_backends, new_backends = addresses
+        return (
+            f"{old_backends} through {old_tunnel.name}",
+            f"{new_backends} through {new_tunnel.name}",
+        )
 
 
 @frozen
@@ -312,7 +329,9 @@ class RecordSubject:
         planned = self.planned
         if planned and planned.proxy and planned.proxy == self.entry.proxy:
             return None
-        return (live.ip, planned.ip) if live and planned and live.ip != planned.ip else None
+        if live and planned and live.ip != planned.ip:
+            return live.ip, planned.ip
+        return None
 
 
 Subject = HostSubject | RecordSubject
@@ -436,7 +455,7 @@ class HostSubjects:
         `staying` has the hosts that exist after the run.
         """
         for live in self._ours:
-            if live.host and live.host not in staying and not self._is_garbage(live):
+            if live.host and live.host not in staying and not self._is_garbage_collected(live):
                 yield self._unplanned(live)
 
     def live(self, host: str) -> HostSubject | None:
@@ -460,7 +479,9 @@ class HostSubjects:
             return known
         objects = self._objects(resource.host, resource)
         entry = entry_of_live(objects[0]) if objects else self._memory.last_entry(resource.host)
-        return self._host_subject(entry, None, resource) if entry else None
+        if entry is None:
+            return None
+        return self._host_subject(entry, None, resource)
 
     def current(self, resource: Resource) -> LiveResource | None:
         """Return the live object that a resource is written to; None if it needs a new one.
@@ -469,8 +490,8 @@ class HostSubjects:
         means being deleted, does not count.
         """
         objects = self._objects(resource.host, resource)
-        own = (it for it in objects if it.key == resource.key)
-        return next((it for it in (*own, *objects) if not it.going), None)
+        same_name = (it for it in objects if it.key == resource.key)
+        return next((it for it in (*same_name, *objects) if not it.going), None)
 
     def removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
         """Return the access of each live host that the run removes, for the register to keep.
@@ -508,10 +529,12 @@ class HostSubjects:
         """Say whether a live host still has sources, and pic is switched off for all of them."""
         sources = self._remaining_sources(subject, desired)
         for source in sources:
+            if _is_off(source, desired):
+                continue
             # An Ingress of another controller also switches pic off by dropping its opt-in. But if
             # pic has forgotten the host's sources, that Ingress may never have opted in.
-            is_local = desired.ignored.get(source.key, NO_STOP).reason is Ignored.LOCAL
-            if not _is_off(source, desired) and (subject.is_awaited or not is_local):
+            lacks_opt_in = desired.ignored.get(source.key, NO_STOP).reason is Ignored.LOCAL
+            if subject.is_awaited or not lacks_opt_in:
                 return False
         return bool(sources)
 
@@ -540,15 +563,8 @@ class HostSubjects:
             return []
         uids = _owner_uids(subject.live) & self._sources_by_uid.keys()
         sources = [self._sources_by_uid[uid] for uid in uids]
-        for source in desired.named_by.get(subject.id, ()):
-            # A source does not count if pic ignores it anyway, as an Ingress of another class, or
-            # if its annotations publish it under another name.
-            is_asking = not (
-                source.key in desired.ignored or annotations.read(source.annotations).moves
-            )
-            counts = is_asking or (_is_off(source, desired) and _may_have_asked(source, subject))
-            if counts and source.namespace in subject.entry.owners:
-                sources.append(source)
+        naming_the_host = desired.named_by.get(subject.id, ())
+        sources.extend(it for it in naming_the_host if _counts_as_source(it, subject, desired))
         return sources
 
     def loses_conflict(self, subject: Subject) -> bool:
@@ -563,7 +579,7 @@ class HostSubjects:
         `staying` has the hosts that exist after the run.
         """
         for host in self._memory.register.hosts.keys() - staying:
-            if all(map(self._is_garbage, self._inventory.ours_for(host))):
+            if all(map(self._is_garbage_collected, self._inventory.ours_for(host))):
                 yield host
 
     def _known_host(self, resource: Resource) -> HostSubject | None:
@@ -573,15 +589,19 @@ class HostSubjects:
         live = live_objects[0] if live_objects else None
         if len(live_objects) > 1:
             # Of several objects, take the registered one, else the planned one, else the first.
-            registered = entry and entry.key
-            live = max(live_objects, key=lambda it: (it.key == registered, it.key == resource.key))
+            registered_key = entry.key if entry else None
+            live = max(
+                live_objects, key=lambda it: (it.key == registered_key, it.key == resource.key)
+            )
         # If the register disagrees with the live object about the namespace, the object counts.
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
         # If another stack had the host last, the entry is from its register, and reports name it.
         inherited = None if live else self._memory.inherited(resource.host)
         stack = inherited.stack if inherited else ""
-        return self._host_subject(entry, live, resource, stack) if entry else None
+        if entry is None:
+            return None
+        return self._host_subject(entry, live, resource, stack)
 
     def _host_subject(
         self, entry: HostEntry, live: LiveResource | None, planned: Resource | None, stack: str = ""
@@ -610,7 +630,7 @@ class HostSubjects:
         # Objects that are being deleted count, so that a host keeps its login when it is recreated.
         return [*inventory.ours_for(host), *taken_over, *inventory.going_for(host)]
 
-    def _is_garbage(self, live: LiveResource) -> bool:
+    def _is_garbage_collected(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone.
 
         The answer is False where pic cannot know: in a namespace outside `pic:namespaces`, or for a
@@ -618,12 +638,16 @@ class HostSubjects:
         """
         if not live.owners or is_outside(live.namespace, self._settings):
             return False
+        if not _owner_uids(live).isdisjoint(self._existing_uids):
+            return False
+        return all(self._has_listed(it.kind) for it in live.owners)
+
+    def _has_listed(self, kind: str) -> bool:
+        """Say whether the run has read all sources of a kind, so that a missing one is deleted."""
         # Without any Gateway, the API server may just not serve the Gateway API at the moment.
-        return _owner_uids(live).isdisjoint(self._existing_uids) and all(
-            (it.kind in (names.INGRESS, names.SERVICE) or self._snapshot.gateways)
-            and self._settings.reads(it.kind)
-            for it in live.owners
-        )
+        if kind not in (names.INGRESS, names.SERVICE) and not self._snapshot.gateways:
+            return False
+        return self._settings.reads(kind)
 
 
 class RecordSubjects:
@@ -681,17 +705,20 @@ class RecordSubjects:
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live record is removed because another stack had it first."""
-        conflict = conflicts.of_record(subject.id, self._foreign.get(subject.id, ()), self._memory)
+        rivals = self._rival_records.get(subject.id, ())
+        conflict = conflicts.of_record(subject.id, rivals, self._memory)
         return conflict is not None and conflict.is_lost
 
     @cached_property
-    def _foreign(self) -> Mapping[str, list[LiveRecord]]:
+    def _rival_records(self) -> Mapping[str, list[LiveRecord]]:
         """The live records of others that have the same id as a record of this stack, by id."""
-        found: dict[str, list[LiveRecord]] = {}
-        for record in (self._snapshot.records or ()) if self._memory.other_stacks else ():
+        if not self._memory.other_stacks:
+            return {}
+        rivals: dict[str, list[LiveRecord]] = {}
+        for record in self._snapshot.records or ():
             if not record.ours and record_id(record) in self._live:
-                found.setdefault(record_id(record), []).append(record)
-        return found
+                rivals.setdefault(record_id(record), []).append(record)
+        return rivals
 
     @cached_property
     def _removable(self) -> Collection[str]:
@@ -707,7 +734,8 @@ class RecordSubjects:
         """
         live = self._live.get(name)
         planned = self.planned.get(name)
-        if live is None and (inherited := self._memory.inherited_record(name)):
+        inherited = self._memory.inherited_record(name) if live is None else None
+        if inherited:
             return RecordSubject(name, inherited.entry, None, planned, inherited.stack)
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         # The source may still arrive after a rebuild of the cluster, or if the record has this
@@ -724,6 +752,21 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
     return bool(listed) and namespace is not None and namespace not in listed
 
 
+def _counts_as_source(source: Ingress, host: HostSubject, desired: Desired) -> bool:
+    """Say whether an Ingress or route that names a host counts as a source of the live host.
+
+    It must be in a namespace that owns the host. It must also ask for the host, or be switched off
+    after it may have asked. Otherwise any tenant could exempt the host from the limit of removals.
+    """
+    if source.namespace not in host.entry.owners:
+        return False
+    # A source does not ask for the host if pic ignores it anyway, as an Ingress of another class,
+    # or if its annotations publish it under another name (`moves`).
+    if source.key not in desired.ignored and not annotations.read(source.annotations).moves:
+        return True
+    return _is_off(source, desired) and _may_have_asked(source, host)
+
+
 def _is_off(source: Ingress, desired: Desired) -> bool:
     """Say whether a source has `enabled: "false"`, or inherits that from its Gateway."""
     is_inherited = desired.ignored.get(source.key) is selection.DISABLED
@@ -732,8 +775,10 @@ def _is_off(source: Ingress, desired: Desired) -> bool:
 
 def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
     """Say whether the register has a source for a host, or pic has forgotten its sources."""
-    knows_all = host.entry.proxy is not None and bool(host.entry.proxy.sources)
-    return _has_asked(source, host.entry) or (host.is_awaited and not knows_all)
+    if _has_asked(source, host.entry):
+        return True
+    entry_lists_all_sources = host.entry.proxy is not None and bool(host.entry.proxy.sources)
+    return host.is_awaited and not entry_lists_all_sources
 
 
 def _has_asked(source: Ingress, entry: HostEntry) -> bool:
@@ -750,7 +795,7 @@ def _with_stack(namespace: str, stack: str) -> str:
     return f"{namespace} of stack {stack}" if stack else namespace
 
 
-def _for_digest(namespace: str, policy: AccessPolicy) -> str:
+def _place_in_0_2_digest(namespace: str, policy: AccessPolicy) -> str:
     """Return a namespace and an access in the words of a digest of release 0.2."""
     return f"{namespace} ({protections.token(policy)})"
 

@@ -15,6 +15,7 @@ from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subjects import (
+    Difference,
     GuardedChange,
     HostSubject,
     HostSubjects,
@@ -62,15 +63,7 @@ class Verdicts:
         given_up = ids_of(it for it in self._moves if it.is_given_up)
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.removed(staying))
-        # Removing everything at once suggests a wrong setting, unless there are signs of intent.
-        # A closed host counts neither as removed nor, until a source opens it, as surviving.
-        surviving = staying - {it for it in subjects.closed & staying if subjects.planned[it].held}
-        self.nothing_survives = (
-            not all(it.is_awaited or it.is_closed or self.is_exempt(it) for it in self.removed)
-            and subjects.live_ids.isdisjoint(surviving)
-            and not subjects.any_source_stays(surviving)
-            and not self._are_dropped_by_program()
-        )
+        self.nothing_survives = self._removes_everything(staying)
         self.unapproved_widenings: list[GuardedChange] = []
         max_retargeted = self._limits.retargeted(subjects.count)
         self.changes = [
@@ -79,9 +72,29 @@ class Verdicts:
             *self._widened(),
             *self._held_by_limit(self._retargeted(), max_retargeted, "maxRetargeted"),
             *self._awaited_removals(),
-            # A run that removes everything is refused as a whole, so it holds no single removal.
-            *(() if self.nothing_survives else self._held_removals()),
         ]
+        # A run that removes everything is refused as a whole, so it holds no single removal.
+        if not self.nothing_survives:
+            self.changes.extend(self._held_removals())
+
+    def _removes_everything(self, staying: set[str]) -> bool:
+        """Say whether the run would remove every live subject, with no sign that this is intended.
+
+        Such a plan usually comes from a wrong setting, such as another ingress class. `staying` has
+        the ids of the subjects that exist after the run.
+        """
+        subjects = self._subjects
+        if all(it.is_awaited or it.is_closed or self.is_exempt(it) for it in self.removed):
+            return False
+        # A closed host counts neither as removed nor, until a source opens it, as surviving.
+        still_closed = {it for it in subjects.closed & staying if subjects.planned[it].held}
+        surviving = staying - still_closed
+        if not subjects.live_ids.isdisjoint(surviving):
+            return False
+        # If an Ingress only renames its host, pic still sees that Ingress, so no setting hides it.
+        if subjects.any_source_stays(surviving):
+            return False
+        return not self._are_dropped_by_program()
 
     def _are_dropped_by_program(self) -> bool:
         """Say whether a user's program has taken all removed hosts out of its `ingresses`.
@@ -168,16 +181,26 @@ class Verdicts:
                     yield replace(move, ignores_limit=True)
                 # `pic:hostPolicy` does not cover ports.
                 elif self._request.settings.host_policy is None or subject.port:
-                    reserved = "" if subject.live else "the name is still reserved, and "
-                    is_given_up = self._subjects.is_given_up(subject.id)
-                    yield replace(move, reason=reserved + move.reason, is_given_up=is_given_up)
+                    yield self._with_reservation(move)
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
                 yield GuardedChange(
                     Verdict.MOVED, subject, tunnels, reason, meanwhile=f"stays with {tunnels[0]}"
                 )
-            if isinstance(subject, HostSubject) and (secrets := subject.foreign_secrets()):
+            if not isinstance(subject, HostSubject):
+                continue
+            if secrets := subject.foreign_secrets():
                 yield _foreign_secrets_change(subject, secrets)
+
+    def _with_reservation(self, move: GuardedChange) -> GuardedChange:
+        """Return a move that also says whether its old owner has given the subject up.
+
+        If the subject is not live, the reason begins by saying that its name is still reserved.
+        """
+        reason = move.reason
+        if not move.subject.live:
+            reason = f"the name is still reserved, and {reason}"
+        return replace(move, reason=reason, is_given_up=self._subjects.is_given_up(move.subject.id))
 
     def _widened(self) -> list[GuardedChange]:
         """Return the widenings to hold, and put the others into `unapproved_widenings`.
@@ -219,14 +242,14 @@ class Verdicts:
             if change.ignores_limit:
                 held.append(change)
             elif hold_marks.is_marked(change, self._request.memory):
-                reason = self._still_held(change, f"the limit ({wording.setting(setting)})")
+                reason = self._still_held_reason(change, f"the limit ({wording.setting(setting)})")
                 # The usual reason for a new backend is only that the run exceeds the limit.
                 if change.verdict is not Verdict.RETARGETED:
                     reason = f"{change.reason}. Besides, {reason}"
                 held.append(replace(change, reason=reason))
         return held
 
-    def _still_held(self, change: GuardedChange, limit: str) -> str:
+    def _still_held_reason(self, change: GuardedChange, limit: str) -> str:
         """Return the reason for a change that is held only because an earlier run has held it."""
         waiting = "waiting will not release it"
         # A name that its owner has given up is free for any namespace once its reservation ends.
@@ -246,16 +269,8 @@ class Verdicts:
             # A hold keeps the old backend, which a port that its owner has closed must lose.
             if subject.id in moving or self._is_closed_port(subject):
                 continue
-            if old_and_new := subject.other_address():
-                for_report = old_and_new
-                too_many = "records would change"
-                if isinstance(subject, HostSubject):
-                    for_report = subject.with_tunnels(old_and_new)
-                    too_many = "hosts would change their backend or tunnel"
-                reason = f"too many {too_many} in one run ({wording.setting('maxRetargeted')})"
-                yield GuardedChange(
-                    Verdict.RETARGETED, subject, for_report, reason, difference_0_2=old_and_new
-                )
+            if addresses := subject.other_address():
+                yield _retarget_change(subject, addresses)
 
     def _held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit."""
@@ -269,7 +284,8 @@ class Verdicts:
             if subject.is_closed:
                 continue
             namespaces = subject.namespace, *subject.owners
-            if outside := [it for it in namespaces if is_outside(it, self._request.settings)]:
+            outside = [it for it in namespaces if is_outside(it, self._request.settings)]
+            if outside:
                 reason = f"{wording.setting('namespaces')} does not list {outside[0]}"
                 yield removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_exempt(subject):
@@ -296,27 +312,45 @@ class Verdicts:
             )
         )
         # Count again without the earlier removals, to find what waiting would not let through.
-        not_gone = [it for it in subjects.entries if not removals.removed_at(it)]
+        not_removed = [it for it in subjects.entries if not removals.removed_at(it)]
         over_limit_alone = set(
-            removals.beyond_limits(new_removals, not_gone, memory, subjects.live_counts)
+            removals.beyond_limits(new_removals, not_removed, memory, subjects.live_counts)
         )
         limit = f"the limit for records ({wording.setting('maxRemovals')})"
         if isinstance(subjects, HostSubjects):
             settings = f"{wording.setting('maxRemovals')}, {wording.setting('removalWindow')}"
             limit = f"the limit for hosts ({settings})"
-        for it in new_removals:
-            subject = to_remove[it.name]
+        for new_removal in new_removals:
+            subject = to_remove[new_removal.name]
             change = removal(Verdict.REMOVED, subject, f"the removals would exceed {limit}")
-            is_over_alone = it in over_limit and it in over_limit_alone
+            is_over = new_removal in over_limit
+            is_over_alone = is_over and new_removal in over_limit_alone
             if hold_marks.is_marked(change, memory) and not is_over_alone:
-                change = replace(change, reason=self._still_held(change, limit))
-            elif it in over_limit:
+                change = replace(change, reason=self._still_held_reason(change, limit))
+            elif is_over:
                 change = replace(change, passes_in_time=not is_over_alone)
             else:
                 continue
-            if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
+            cause = self._desired.removal_reasons.get(subject.live.key) if subject.live else None
+            if cause:
                 change = replace(change, reason=f"{cause.text}, but {change.reason}")
             yield change
+
+
+def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
+    """Return the change by which a host gets other backends, or a DNS record another address.
+
+    `addresses` has the old and the new ones in words. The report of a host adds its tunnels if they
+    change too. The digests of release 0.2.0 hash the addresses alone (`difference_0_2`).
+    """
+    if isinstance(subject, HostSubject):
+        difference = subject.with_tunnels(addresses)
+        problem = "too many hosts would change their backend or tunnel"
+    else:
+        difference = addresses
+        problem = "too many records would change"
+    reason = f"{problem} in one run ({wording.setting('maxRetargeted')})"
+    return GuardedChange(Verdict.RETARGETED, subject, difference, reason, difference_0_2=addresses)
 
 
 def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
@@ -325,9 +359,9 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
     `secrets` has the Secret of each such lock. The change counts as a move, because another
     namespace gains control of the host.
     """
-    named = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
-    reason = f"a route of another namespace asks that {named} decides who gets in"
-    difference = host.place, named
+    secret_names = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
+    reason = f"a route of another namespace asks that {secret_names} decides who gets in"
+    difference = host.place, secret_names
     return GuardedChange(Verdict.MOVED, host, difference, reason, foreign_locks=frozenset(secrets))
 
 
