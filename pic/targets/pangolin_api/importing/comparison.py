@@ -41,11 +41,11 @@ class Trial:
 
     def __init__(self, plan: Plan, snapshot: Snapshot, cluster_sites: Collection[int]) -> None:
         self._snapshot = snapshot
-        self._sites = cluster_sites
+        self._cluster_sites = cluster_sites
         self._published = snapshot.published or Published()
         self._planned = {it.host: it for it in plan.resources if not it.held}
-        self._lives = {it.host: it for it in snapshot.live}
-        self._held = {it.host: it.reason for it in plan.held}
+        self._live_hosts = {it.host: it for it in snapshot.live}
+        self._hold_reasons = {it.host: it.reason for it in plan.held}
         self._warnings: dict[str, list[str]] = defaultdict(list)
         for notice in (it for it in plan.notices if it.level is Level.WARNING):
             for host in notice.named_hosts:
@@ -61,40 +61,41 @@ class Trial:
         """
         host = proposal.host
         # A stack reaches a proxy at one port, and a hold would name only the routes behind it.
-        ports = {it.port for it in asked.spec.targets} if asked else set()
-        if ports and ports.isdisjoint(it.port for it in self._lives[host].spec.targets):
-            raise CannotMoveError(f"pic would use port {min(ports)}. Give its target that port")
-        if reason := self._held.get(host):
+        if asked and asked.spec.targets:
+            ports = {it.port for it in asked.spec.targets}
+            if ports.isdisjoint(it.port for it in self._live_hosts[host].spec.targets):
+                raise CannotMoveError(f"pic would use port {min(ports)}. Give its target that port")
+        if reason := self._hold_reasons.get(host):
             raise CannotMoveError(f"pic would hold it, because {reason}")
-        live = self._lives[host]
+        live = self._live_hosts[host]
         planned = self._planned.get(host)
         warnings = self._warnings[host]
         if not (live.offered and planned):
             raise CannotMoveError(
                 live.refusal or ". ".join(warnings) or "pic would not take it over"
             )
-        found = [*self._of_targets(live, planned), *_of_options(live, planned)]
-        differences = [*_of_access(live.policy, planned)]
-        differences += [it.words for it in found if it.is_noticeable]
+        all_changes = [*self._target_changes(live, planned), *_option_changes(live, planned)]
+        differences = [*_access_differences(live.policy, planned)]
+        differences += [it.words for it in all_changes if it.is_noticeable]
         differences += [f"it loses {it}" for it in planned.losses]
-        changes = [it.words for it in found if not it.is_noticeable]
+        unnoticeable = [it.words for it in all_changes if not it.is_noticeable]
         detail = self._published.detail(live.pangolin_id)
         if detail and "ssl" in detail.forwarding:
             warnings = [*warnings, _NO_HTTPS]
-        kept, _ = forwarding.fates(self._published, live.pangolin_id, planned)
+        kept_settings, _ = forwarding.fates(self._published, live.pangolin_id, planned)
         return replace(
             entry,
             outcome=Movability.DIFFERS if differences else Movability.EQUAL,
             annotations={it.about.title: it.annotations for it in proposal.edits if it.annotations},
             differences=list(dict.fromkeys(differences)),
-            changes=list(dict.fromkeys(changes)),
+            changes=list(dict.fromkeys(unnoticeable)),
             warnings=warnings,
-            in_dashboard=[*take_over.unmanaged(planned, live), *kept],
+            in_dashboard=[*take_over.unmanaged(planned, live), *kept_settings],
         )
 
-    def _of_targets(self, live: LiveResource, planned: Resource) -> Iterator[_Change]:
+    def _target_changes(self, live: LiveResource, planned: Resource) -> Iterator[_Change]:
         """Yield how each target would change, or raise a `CannotMoveError`."""
-        old, new = self._targets(live, planned)
+        old, new = self._old_and_new_targets(live, planned)
         self._check_reach(old, new, planned)
         for target in old:
             successor = self._successor(target, new, planned)
@@ -110,7 +111,7 @@ class Trial:
             if successor.ip != target.ip:
                 yield _Change(f"{target.ip} becomes {successor.ip}", is_noticeable=False)
 
-    def _targets(
+    def _old_and_new_targets(
         self, live: LiveResource, planned: Resource
     ) -> tuple[list[Backend], list[Backend]]:
         """Return the enabled targets of a resource and the planned ones, each with its site."""
@@ -121,7 +122,7 @@ class Trial:
 
     def _routes(self, targets: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
         return reached.of_targets(
-            targets, self._snapshot, self._sites, planned.port, by_scheme=True
+            targets, self._snapshot, self._cluster_sites, planned.port, by_scheme=True
         )
 
     def _check_reach(
@@ -129,12 +130,13 @@ class Trial:
     ) -> None:
         """Raise a `CannotMoveError` if a request may go to another backend than before."""
         after = self._routes(new, planned)
-        meant = reached.as_meant(self._routes(old, planned), after)
-        if {it.method or "http" for it in old}.isdisjoint(it.method or "http" for it in new):
+        before = reached.as_meant(self._routes(old, planned), after)
+        old_schemes = {it.method or "http" for it in old}
+        if old_schemes.isdisjoint(it.method or "http" for it in new):
             raise CannotMoveError("pic would reach its backend by another protocol")
-        if gained := reach.gained(meant, after):
+        if gained := reach.gained(before, after):
             raise CannotMoveError(f"pic would newly send {_listed(gained)}")
-        if lost := reach.gained(after, meant):
+        if lost := reach.gained(after, before):
             raise CannotMoveError(f"pic would no longer send {_listed(lost)}")
         if {it.site for it in old} != {it.site for it in new}:
             raise CannotMoveError("pic would reach its backend through another site")
@@ -153,26 +155,24 @@ class Trial:
     def _check_health(self, target: Backend, successor: Backend, live: LiveResource) -> None:
         """Raise a `CannotMoveError` if a health check would lose a part that it may need."""
         detail = self._published.detail(live.pangolin_id)
-        parts = detail.vital_checks.get((target.ip, target.port, target.path)) if detail else None
+        key = (target.ip, target.port, target.path)
+        vital_parts = detail.vital_checks.get(key) if detail else None
         # Pangolin keeps a target, and so its check, only while its address and its path stay.
-        stays = (target.ip, target.path, target.match) == (
-            successor.ip,
-            successor.path,
-            successor.match,
-        )
+        old_route = (target.ip, target.path, target.match)
+        stays = old_route == (successor.ip, successor.path, successor.match)
         is_untouched = successor.health is None or successor.health.is_met_by(target.health)
-        if not parts or (stays and is_untouched):
+        if not vital_parts or (stays and is_untouched):
             return
         advice = "Simplify the check in the dashboard"
         if target.ip != successor.ip:
             advice += f", or give the target and its check the address {successor.ip} there"
         raise CannotMoveError(
-            f"the health check of {target.ip}:{target.port} would lose its {enumerated(parts)}, and"
-            f" a check that fails takes the host down. {advice}"
+            f"the health check of {target.ip}:{target.port} would lose its"
+            f" {enumerated(vital_parts)}, and a check that fails takes the host down. {advice}"
         )
 
 
-def _of_options(live: LiveResource, planned: Resource) -> Iterator[_Change]:
+def _option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
     """Yield the changes of fields such as the Host header."""
     set_to_host = []
     for option, value in planned.spec.access.pass_through.items():
@@ -186,7 +186,7 @@ def _of_options(live: LiveResource, planned: Resource) -> Iterator[_Change]:
         yield _Change(f"pic sets {enumerated(set_to_host)} to the host", is_noticeable=False)
 
 
-def _of_access(before: AccessPolicy, planned: Resource) -> Iterator[str]:
+def _access_differences(before: AccessPolicy, planned: Resource) -> Iterator[str]:
     after = planned.spec.policy.filled_from(before)
     if not before.enabled:
         before = replace(before, enabled=True, blocked=True)

@@ -69,58 +69,62 @@ class Destinations:
         with_targets = replace(snapshot, published=published)
         known = cluster_addresses.resolving_sites(with_targets, settings.cluster_sites)
         self.sites = known | cluster_addresses.resolving_sites(with_targets, named_sites)
-        self._vouched = self.sites - known
+        self._vouched_sites = self.sites - known
 
     def of(self, row: PublicResource) -> Destination:
         """Return the destination of a resource."""
         detail = self._published.detail(row.id)
-        targets = [replace(it, site=at) for at, it in sites.in_force((detail or row).targets)]
+        targets = [replace(it, site=site) for site, it in sites.in_force((detail or row).targets)]
         # pic gives each site of a host the same targets, so all of them must resolve a name.
-        outside = {it.ip for it in targets if it.site not in self.sites}
+        outside_addresses = {it.ip for it in targets if it.site not in self.sites}
         endpoints = {}
         for target in targets:
             endpoint = cluster_addresses.endpoint_of(target, self._services.values(), row.port)
-            if endpoint and target.ip not in outside:
+            if endpoint and target.ip not in outside_addresses:
                 endpoints[target.ip, target.port] = endpoint
-        lines = [self._line(it, endpoints.get((it.ip, it.port))) for it in targets]
-        ends = [
-            None if it.ip in outside else cluster_addresses.named_service(it.ip) for it in targets
+        lines = [self._report_line(it, endpoints.get((it.ip, it.port))) for it in targets]
+        final_services = [
+            None if it.ip in outside_addresses else cluster_addresses.named_service(it.ip)
+            for it in targets
         ]
 
         # A proxy finds its routes by the Host header.
-        host = str((detail and detail.access.pass_through.get(HOST_HEADER)) or row.host)
+        host_header = detail.access.pass_through.get(HOST_HEADER) if detail else None
+        host = str(host_header or row.host)
         planned = [self._as_planned(it, endpoints.get((it.ip, it.port))) for it in targets]
         spec = Spec(targets=tuple(planned))
         virtual_host = self._virtual_hosts.at(LiveResource("", "", "", host, spec=spec))
         served = virtual_host.served if virtual_host else ()
         routes = [route for it in served for route in it.routes if route.host == host]
-        behind = [(it, backend) for it in routes for backend in it.rule.backends]
-        for route, backend in behind:
+        behind_proxy = [(it, backend) for it in routes for backend in it.rule.backends]
+        for route, backend in behind_proxy:
             title = f"{backend.kind} {backend.namespace}/{backend.name}"
             lines.append(f"then {route.about.title}: {', '.join(route.shown)} → {title}")
-        if behind:
-            ends = [
-                (it.namespace, it.name) if it.kind == names.SERVICE else None for _, it in behind
+        if behind_proxy:
+            final_services = [
+                (it.namespace, it.name) if it.kind == names.SERVICE else None
+                for _, it in behind_proxy
             ]
 
-        used = {it.site for it in targets}
-        own_sites = [it for it in self._published.sites if it.id in used]
+        used_site_ids = {it.site for it in targets}
+        own_sites = [it for it in self._published.sites if it.id in used_site_ids]
         return Destination(
             targets,
             endpoints,
             outside_sites=[it for it in own_sites if it.id not in self.sites],
-            vouched_sites=[it for it in own_sites if it.id in self._vouched],
+            vouched_sites=[it for it in own_sites if it.id in self._vouched_sites],
             proxy=virtual_host.proxy if virtual_host else None,
             routes=routes,
             lines=list(dict.fromkeys(lines)),
-            is_gone=bool(ends) and all(it and self._is_gone(it) for it in ends),
+            is_gone=bool(final_services) and all(it and self._is_gone(it) for it in final_services),
         )
 
     def _is_gone(self, key: Key) -> bool:
-        is_read = not self._settings.namespaces or key[0] in self._settings.namespaces
+        namespace, _ = key
+        is_read = not self._settings.namespaces or namespace in self._settings.namespaces
         return is_read and key not in self._services
 
-    def _line(self, target: Backend, endpoint: ServiceAndPort | None) -> str:
+    def _report_line(self, target: Backend, endpoint: ServiceAndPort | None) -> str:
         backend = target.ip
         if endpoint:
             backend = f"Service {endpoint.service.namespace}/{endpoint.service.name}"

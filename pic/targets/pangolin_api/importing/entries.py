@@ -37,8 +37,8 @@ def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
     flaws = []
     if _lets_everyone_skip(policy):
         # A `pass` before the rule for everyone still sends some requests to the login.
-        is_asked = any(it.action == PASS for it in reached(policy.rules)[:-1])
-        flaws.append(Flaw.SKIPPED if is_asked else Flaw.OPEN)
+        some_must_log_in = any(it.action == PASS for it in reached(policy.rules)[:-1])
+        flaws.append(Flaw.SKIPPED if some_must_log_in else Flaw.OPEN)
     elif policy.level is AccessLevel.LOGIN_OR_RULE:
         flaws.append(Flaw.SKIPPED)
     if destination.is_gone:
@@ -66,8 +66,8 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
     # pic never changes share links, so a proof does not rest on them.
     unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]
     unread += [org.unread.get("sites", ""), org.unread.get("base domains", ""), live.access.why]
-    if why := next(filter(None, unread), ""):
-        raise CannotMoveError(f"a part of it was not read: {why}")
+    if reasons := [why for why in unread if why]:
+        raise CannotMoveError(f"a part of it was not read: {reasons[0]}")
     if live.policy.shared:
         raise CannotMoveError(f"{rules.shared_policy(live)}. Detach it in the dashboard")
     if hindrance := org.hindrances.get(row.id):

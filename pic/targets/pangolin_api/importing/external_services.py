@@ -29,8 +29,11 @@ class ExternalServices:
         """Return the Service for an address. `subject` is that address, or a public port."""
         stem = re.sub("[^a-z0-9]+", "-", f"pangolin-{subject}")[:_LONGEST_NAME].rstrip("-")
         candidates = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
-        name = next(
-            it for it in candidates if self._addresses.get((namespace, it), address) == address
-        )
+        name = next(it for it in candidates if self._is_usable(namespace, it, address))
         self._addresses[namespace, name] = address
         return Ref(names.SERVICE, namespace, name)
+
+    def _is_usable(self, namespace: str, name: str, address: str) -> bool:
+        """Say whether a name is free, or belongs to a Service that already leads to `address`."""
+        key = (namespace, name)
+        return key not in self._addresses or self._addresses[key] == address

@@ -27,7 +27,7 @@ class Objects:
     """The objects of a cluster."""
 
     def __init__(self, raw: RawSnapshot) -> None:
-        self._bodies = {_about(kind, it): it for kind in raw.objects for it in raw.objects[kind]}
+        self._bodies = {_ref_of(kind, it): it for kind in raw.objects for it in raw.objects[kind]}
 
     def body(self, about: Ref) -> Raw:
         """Return an object as the cluster has it; an empty one if it has none."""
@@ -44,22 +44,24 @@ class Objects:
             for key in (it for it in annotations if it.endswith("-ports")):
                 ports = lists.items(f"{word(before, key)}, {annotations[key]}")
                 merged[key] = ", ".join(dict.fromkeys(ports))
-            found[about] = _annotated(base, merged)
+            found[about] = _with_annotations(base, merged)
         # kubectl applies them in this order, and a namespace must exist before its objects.
         return dict(sorted(found.items(), key=lambda it: it[0].kind != NAMESPACE))
 
     def overwrites(self, edits: Iterable[Edit]) -> bool:
         """Say whether a manifest gives another value to an annotation that its object has."""
         for about, manifest in self.manifests(edits).items():
-            has = _annotations(self._bodies.get(about))
-            if any(has.get(key, value) != value for key, value in _annotations(manifest).items()):
+            existing = _annotations(self._bodies.get(about))
+            proposed = _annotations(manifest)
+            if any(key in existing and existing[key] != proposed[key] for key in proposed):
                 return True
         return False
 
     def _is_new(self, edit: Edit) -> bool:
         """Say whether the cluster lacks an edit. A user may have made it by hand, or in git."""
-        has = _annotations(self._bodies.get(edit.about))
-        return edit.spec is not None or not edit.annotations.items() <= has.items()
+        existing = _annotations(self._bodies.get(edit.about))
+        creates_object = edit.spec is not None
+        return creates_object or not edit.annotations.items() <= existing.items()
 
     def _base(self, about: Ref, spec: Raw | None) -> Raw:
         """Return a manifest without the new annotations. `spec` is that of a new object.
@@ -78,11 +80,13 @@ class Objects:
             return {**base, "spec": spec}
         annotations = dict(_annotations(body))
         managers = {word(it, "manager") for it in maps_at(body, "metadata", "managedFields")}
-        if not annotations.pop(_LAST_APPLIED, "") and managers.isdisjoint((KUBECTL, MANAGER)):
+        last_applied = annotations.pop(_LAST_APPLIED, "")
+        is_applied_by_kubectl = last_applied or KUBECTL in managers or MANAGER in managers
+        if not is_applied_by_kubectl:
             return base
         if labels := part(body, "metadata", "labels"):
             metadata["labels"] = labels
-        return _annotated({**base, "spec": body.get("spec")}, annotations)
+        return _with_annotations({**base, "spec": body.get("spec")}, annotations)
 
     def check_printable(self, proposal: ProposedMove) -> None:
         """Raise a `CannotMoveError` if a manifest would be invalid, or may show a secret."""
@@ -104,18 +108,18 @@ class Objects:
         """Return a reading of the cluster as it would be once the manifests are applied."""
         manifests = self.manifests(edits)
         objects = {
-            kind: [it for it in bodies if _about(kind, it) not in manifests]
+            kind: [it for it in bodies if _ref_of(kind, it) not in manifests]
             for kind, bodies in raw.objects.items()
         }
         for about, manifest in manifests.items():
             old = self._bodies.get(about, manifest)
             new = {**old, **manifest, "metadata": old["metadata"]}
             annotations = {**_annotations(old), **_annotations(manifest)}
-            objects.setdefault(about.kind, []).append(_annotated(new, annotations))
+            objects.setdefault(about.kind, []).append(_with_annotations(new, annotations))
         return replace(raw, objects=objects)
 
 
-def _about(kind: str, body: Raw) -> Ref:
+def _ref_of(kind: str, body: Raw) -> Ref:
     return Ref(kind, word(body, "metadata", "namespace"), word(body, "metadata", "name"))
 
 
@@ -123,7 +127,7 @@ def _annotations(body: Raw | None) -> Raw:
     return part(body, "metadata", "annotations")
 
 
-def _annotated(body: Raw, annotations: Raw) -> Raw:
+def _with_annotations(body: Raw, annotations: Raw) -> Raw:
     if not annotations:
         return body
     return {**body, "metadata": {**part(body, "metadata"), "annotations": annotations}}

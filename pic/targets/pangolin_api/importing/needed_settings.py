@@ -22,23 +22,25 @@ def of(
         settings: What the stack has.
         exposed: The hosts that it has already, which a first `pic:hostPolicy` must allow too.
     """
-    values = _of_proxies(proposals, settings)
+    values = _proxy_settings(proposals, settings)
+    # Pairs of a namespace and the host or port that it would expose.
     asked = [
-        (edit.about.namespace, it.host)
-        for it in proposals
-        for edit in it.edits
+        (edit.about.namespace, proposal.host)
+        for proposal in proposals
+        for edit in proposal.edits
         if edit.annotations and edit.about.kind != names.GATEWAY
     ]
-    hosts = [it for it in asked if not Port.named(it[1])]
+    hosts = [(namespace, host) for namespace, host in asked if not Port.named(host)]
     has_controllers = "controllers" in values or settings.controllers
     if settings.host_policy is not None:
         values["hostPolicy"] = _extended(settings.host_policy, hosts)
     elif "gateways" in values or (has_controllers and settings.tenants is Tenants.MANY):
         # If the annotation of a new Gateway is reverted, only this keeps its other routes private.
         for resource in (it for it in exposed if not it.port):
-            hosts += [(it, resource.host) for it in resource.tenants or [resource.namespace]]
+            namespaces = resource.tenants or [resource.namespace]
+            hosts += [(namespace, resource.host) for namespace in namespaces]
         values["hostPolicy"] = _extended({}, hosts)
-    if ports := [it for it in asked if Port.named(it[1])]:
+    if ports := [(namespace, host) for namespace, host in asked if Port.named(host)]:
         values["portPolicy"] = _extended(settings.port_policy, ports)
     if addresses := [address for it in proposals for address in it.addresses]:
         values["addressPolicy"] = _extended(settings.address_policy, addresses)
@@ -48,12 +50,13 @@ def of(
     return {key: it if isinstance(it, str) else json.dumps(it) for key, it in values.items()}
 
 
-def _of_proxies(proposals: Collection[ProposedMove], settings: Settings) -> dict[str, object]:
+def _proxy_settings(proposals: Collection[ProposedMove], settings: Settings) -> dict[str, object]:
     values: dict[str, object] = {}
     # A proxy has one entry. Hosts that reach it at a rarer port then fail their proof.
     entries: dict[tuple[type, str], ControllerEntry | GatewayEntry] = {}
     for entry, _ in Counter(it.entry for it in proposals if it.entry).most_common():
-        entries.setdefault((type(entry), entry[0]), entry)
+        proxy_name = entry.class_name if isinstance(entry, ControllerEntry) else entry.gateway
+        entries.setdefault((type(entry), proxy_name), entry)
     if controllers := [it for it in entries.values() if isinstance(it, ControllerEntry)]:
         values["controllers"] = list(map(_as_json, (*settings.controllers, *controllers)))
     if gateways := [it for it in entries.values() if isinstance(it, GatewayEntry)]:

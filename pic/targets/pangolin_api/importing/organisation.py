@@ -22,7 +22,7 @@ Row = TypeVar("Row")
 # How many resources are read between two lines of progress.
 BATCH = 100
 # These come with the resource itself, so asking for them costs no request.
-_OPTIONS = Access(pass_through=OptionValues(dict.fromkeys(OPTIONS, "")))
+_ALL_OPTIONS = Access(pass_through=OptionValues(dict.fromkeys(OPTIONS, "")))
 
 
 @frozen
@@ -63,25 +63,27 @@ def read(
     reader = replace(reading.connect(settings, environment, None), kept={})
     unread: dict[str, str] = {}
 
-    def optional(words: str, rows: Callable[[], tuple[Row, ...]]) -> tuple[Row, ...]:
+    def list_or_note(title: str, read_list: Callable[[], tuple[Row, ...]]) -> tuple[Row, ...]:
         try:
-            return rows()
+            return read_list()
         except (RejectedError, NoRouteError) as error:
-            unread[words] = str(error)
+            unread[title] = str(error)
             return ()
 
-    rows = reader.resources() + optional("private resources", lambda: private.resources(reader))
-    sites = optional("sites", reader.sites)
-    domains = optional("base domains", reader.domains)
+    rows = reader.resources()
+    rows += list_or_note("private resources", lambda: private.resources(reader))
+    sites = list_or_note("sites", reader.sites)
+    domains = list_or_note("base domains", reader.domains)
     reading.refuse_nothing(settings, [*rows, *sites, *domains, *unread])
     members = reading.members(reader)
-    hosts = ApiHostReader(reader, members)
+    host_reader = ApiHostReader(reader, members)
     readings = {}
     for start in range(0, len(rows), BATCH):
         if len(rows) > BATCH:
             progress(f"reading the resources of Pangolin ({start} of {len(rows)} done)")
         batch = rows[start : start + BATCH]
-        readings.update(hosts.read([Question(it, DetailLevel.WHOLE, _OPTIONS) for it in batch], ""))
+        questions = [Question(it, DetailLevel.WHOLE, _ALL_OPTIONS) for it in batch]
+        readings.update(host_reader.read(questions, ""))
     published = Published(
         settings.pangolin_url,
         settings.pangolin_org,
@@ -99,4 +101,4 @@ def read(
     needs = Needs(providers=any(it.access.pass_through.provider for it in details))
     published = reading.with_needs(reader, published, needs)
     hindrances = rules.hindrances(Snapshot(published=published))
-    return Organisation(published, hosts, {**unread, **members.unread}, hindrances)
+    return Organisation(published, host_reader, {**unread, **members.unread}, hindrances)

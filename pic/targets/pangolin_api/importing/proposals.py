@@ -17,7 +17,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model import names
 from pic.model.backends import Backend
-from pic.model.ingress import ParentRef, Service
+from pic.model.ingress import Ingress, ParentRef, Service
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource
 from pic.model.policy import lets_everyone_in
@@ -86,7 +86,7 @@ class ProposedMove:
                 )
 
 
-class _Leg(NamedTuple):
+class _ServiceTarget(NamedTuple):
     """A target, with the Service and the port by which an object names it."""
 
     target: Backend
@@ -125,9 +125,10 @@ def propose(
     if keeps_address or has_own_tunnel or tunnel.name != settings.default_tunnel:
         values["tunnel-name"] = _listed(tunnel.sites)
     if destination.proxy and not live.port:
-        move = _opting_in(live, destination, {**values, **_of_host(live)}, settings)
+        host_values = {**values, **_host_annotations(live)}
+        move = _propose_behind_proxy(live, destination, host_values, settings)
     else:
-        move = _direct(live, destination, values, settings, external)
+        move = _propose_direct(live, destination, values, settings, external)
     if destination.endpoints:
         return replace(move, cluster_sites=[it.reference for it in destination.vouched_sites])
     return move
@@ -144,7 +145,7 @@ def _check_cluster_domain(destination: Destination, settings: Settings) -> None:
             )
 
 
-def _direct(
+def _propose_direct(
     live: LiveResource,
     destination: Destination,
     values: Values,
@@ -153,34 +154,36 @@ def _direct(
 ) -> ProposedMove:
     """Return the proposal for a port, or for a host whose backends are no proxy."""
     namespace = _namespace(destination, settings, external)
-    legs: list[_Leg] = []
-    created: dict[Ref, Edit] = {}
-    needed = []
+    service_targets: list[_ServiceTarget] = []
+    new_services: dict[Ref, Edit] = {}
+    needed_addresses = []
     for target in live.spec.targets:
         if endpoint := destination.endpoint(target):
-            legs.append(_Leg(target, *endpoint))
+            service_targets.append(_ServiceTarget(target, *endpoint))
             continue
         address = _external_name(target)
         # The annotations of a port say its site, so each port needs a Service of its own.
         about = external.name(namespace, live.host if live.port else address, address)
-        created[about] = Edit(about, {}, {"type": "ExternalName", "externalName": address})
-        legs.append(_Leg(target, Service(namespace, about.name), target.port))
+        new_services[about] = Edit(about, {}, {"type": "ExternalName", "externalName": address})
+        service_targets.append(_ServiceTarget(target, Service(namespace, about.name), target.port))
         if addresses.is_ipv4(address) or not settings.allow_external_name:
-            ports = (target.port, target.health and target.health.port)
-            needed += [(namespace, f"{address}:{it}") for it in ports if it]
+            check_port = target.health.port if target.health else None
+            ports = (target.port, check_port)
+            needed_addresses += [(namespace, f"{address}:{it}") for it in ports if it]
 
     edits = []
     if external.is_new and namespace == external.namespace:
         edits.append(Edit(Ref(NAMESPACE, "", namespace), {}, {}))
     if port := live.port:
-        about = Ref(names.SERVICE, namespace, legs[0].service.name)
-        listed = {f"{port.protocol}-ports": f"{port.number}:{legs[0].port}"}
-        spec = created[about].spec if about in created else None
-        edits.append(Edit(about, _annotations({**values, **listed}), spec))
+        about = Ref(names.SERVICE, namespace, service_targets[0].service.name)
+        port_annotation = {f"{port.protocol}-ports": f"{port.number}:{service_targets[0].port}"}
+        spec = new_services[about].spec if about in new_services else None
+        edits.append(Edit(about, _annotations({**values, **port_annotation}), spec))
     else:
-        edits += created.values()
-        edits += _new_ingresses(live, legs, {**values, **_of_host(live)}, settings)
-    return ProposedMove(live.host, edits, addresses=needed)
+        edits += new_services.values()
+        host_values = {**values, **_host_annotations(live)}
+        edits += _new_ingresses(live, service_targets, host_values, settings)
+    return ProposedMove(live.host, edits, addresses=needed_addresses)
 
 
 def _namespace(destination: Destination, settings: Settings, external: ExternalServices) -> str:
@@ -210,14 +213,14 @@ def _external_name(target: Backend) -> str:
         ) from error
 
 
-def _of_host(live: LiveResource) -> Values:
+def _host_annotations(live: LiveResource) -> Values:
     """Return the annotations of a whole host. A password gets none, since nobody can read it."""
     policy = live.policy
     values: dict[str, object] = {
         # Also for false, so that `pic:defaultLogin` adds no login.
         "sso": str(policy.sso).lower(),
-        "sso-roles": policy.sso and _listed(policy.roles),
-        "sso-users": policy.sso and _listed(policy.users),
+        "sso-roles": _listed(policy.roles) if policy.sso else None,
+        "sso-users": _listed(policy.users) if policy.sso else None,
         "whitelist-emails": _listed(policy.emails or ()),
         # pic enables what it has, so a block keeps a disabled host closed.
         "block-access": policy.blocked or not policy.enabled,
@@ -233,12 +236,12 @@ def _of_host(live: LiveResource) -> Values:
     return values
 
 
-def _opting_in(
+def _propose_behind_proxy(
     live: LiveResource, destination: Destination, values: Values, settings: Settings
 ) -> ProposedMove:
     """Return the proposal for a host whose backend is a proxy."""
     host = live.host
-    address = _proxy_service(destination)
+    proxy_service = _proxy_service(destination)
     scheme = SCHEMES.get(live.spec.targets[0].method)
     routes = [it for it in destination.routes if it.host == host]
     if not routes:
@@ -246,7 +249,7 @@ def _opting_in(
     annotations = _annotations({"enabled": True, **values})
     annotations = {key: annotations[key] for key in unreserved(annotations)}
     sources = {it.about: it.source for it in routes}
-    edits = [Edit(at, annotations, hosts=it.hosts) for at, it in sources.items() if it]
+    edits = [Edit(about, annotations, hosts=it.hosts) for about, it in sources.items() if it]
 
     classes = destination.proxy.classes if destination.proxy else ()
     listeners = [it.listener for it in routes if it.listener]
@@ -256,22 +259,34 @@ def _opting_in(
             return ProposedMove(host, edits)
         # Without this, pic would expose every route of the Gateway.
         edits.append(Edit(gateway, _annotations({"enabled": "false"})))
-        entry = GatewayEntry(str(gateway), "", GatewayTarget.GATEWAY, address, scheme)
+        entry = GatewayEntry(str(gateway), "", GatewayTarget.GATEWAY, proxy_service, scheme)
         return ProposedMove(host, edits, entry)
     if not classes:
-        raise CannotMoveError(f"pic knows no ingress class of the proxy at {address}")
+        raise CannotMoveError(f"pic knows no ingress class of the proxy at {proxy_service}")
 
-    name = next((it.class_name for it in routes if it.class_name in classes), classes[0])
+    class_name = next((it.class_name for it in routes if it.class_name in classes), classes[0])
     ingress = routes[0].source
-    is_alone = ingress and ingress.hosts == (host,) and len(sources) == 1
-    is_printable = ingress and not any(map(SECRET_NAME.search, ingress.annotations))
-    if not (ingress and is_alone and is_printable and selection.class_of(ingress) == name):
+    if not (ingress and len(sources) == 1 and _can_annotate(ingress, host, class_name)):
         # An Ingress without `http` opts in the whole host, and no other host of those objects.
         about = Ref(names.INGRESS, routes[0].about.namespace, f"pangolin-{host}")
-        edits = [Edit(about, annotations, {"ingressClassName": name, "rules": [{"host": host}]})]
-    if any(it.class_name == name for it in settings.controllers):
+        spec = {"ingressClassName": class_name, "rules": [{"host": host}]}
+        edits = [Edit(about, annotations, spec)]
+    if any(it.class_name == class_name for it in settings.controllers):
         return ProposedMove(host, edits)
-    return ProposedMove(host, edits, ControllerEntry(name, address, scheme=scheme))
+    return ProposedMove(host, edits, ControllerEntry(class_name, proxy_service, scheme=scheme))
+
+
+def _can_annotate(source: Ingress, host: str, class_name: str) -> bool:
+    """Say whether the annotations of a host can go onto the object that already routes it.
+
+    The object must have no other host, and must be of the proxy's ingress class. Its manifest may
+    be printed, so the object must also have no annotation that may be secret.
+    """
+    if source.hosts != (host,):
+        return False
+    if any(map(SECRET_NAME.search, source.annotations)):
+        return False
+    return selection.class_of(source) == class_name
 
 
 def _proxy_service(destination: Destination) -> str:
@@ -285,21 +300,22 @@ def _proxy_service(destination: Destination) -> str:
 
 def _new_ingresses(
     live: LiveResource,
-    legs: Iterable[_Leg],
+    service_targets: Iterable[_ServiceTarget],
     values: Values,
     settings: Settings,
 ) -> Iterator[Edit]:
     """Yield one Ingress, or several if the targets differ in what an annotation sets."""
-    groups: dict[tuple[tuple[str, str], ...], list[Raw]] = {}
+    paths_by_annotations: dict[tuple[tuple[str, str], ...], list[Raw]] = {}
     namespace = ""
-    for target, service, port in legs:
+    for target, service, port in service_targets:
         namespace = service.namespace
         path, path_type = target_annotations.path_of(target)
-        own = target_annotations.of(target, service, settings)
+        target_values = target_annotations.of(target, service, settings)
         backend = {"service": {"name": service.name, "port": {"number": port}}}
         row = {"path": path, "pathType": path_type, "backend": backend}
-        groups.setdefault(tuple(_annotations({**values, **own}).items()), []).append(row)
-    for number, (pairs, rows) in enumerate(groups.items(), start=1):
+        annotations = _annotations({**values, **target_values})
+        paths_by_annotations.setdefault(tuple(annotations.items()), []).append(row)
+    for number, (pairs, rows) in enumerate(paths_by_annotations.items(), start=1):
         name = f"pangolin{number if number > 1 else ''}-{live.host}"
         rules = [{"host": live.host, "http": {"paths": rows}}]
         spec = {"ingressClassName": settings.ingress_classes[0].rstrip("*"), "rules": rules}

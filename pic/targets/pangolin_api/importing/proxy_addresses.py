@@ -39,10 +39,10 @@ class WaysToProxies:
         self._proxies = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
         self._proxies.update(*ProxyIndex(snapshot, settings).services.values())
         # A proxy in the network of its nodes shows its addresses only in a status.
-        self._in_status = {address for it in snapshot.gateways for address in it.addresses}
+        self._status_addresses = {address for it in snapshot.gateways for address in it.addresses}
         for ingress in (*snapshot.ingresses, *snapshot.unchosen):
             if ingress.kind == names.INGRESS and not ingress.has_own_address:
-                self._in_status.update(ingress.addresses)
+                self._status_addresses.update(ingress.addresses)
 
     def check(self, destination: Destination) -> None:
         """Raise a `CannotMoveError` if a target that would keep its address may be a proxy."""
@@ -50,20 +50,24 @@ class WaysToProxies:
             if destination.endpoint(target):
                 continue
             address = self._resolved(target.ip.lower())
-            found = [it for it in sorted(self._proxies) if self._is_of(it, address, target.port)]
+            found = [
+                it for it in sorted(self._proxies) if self._may_lead_to(it, address, target.port)
+            ]
             if found or self._is_of_unknown_proxy(address, target.port):
-                raise CannotMoveError(self._why(target, found[0] if found else None, destination))
+                proxy = found[0] if found else None
+                raise CannotMoveError(self._refusal(target, proxy, destination))
 
     def _resolved(self, address: str) -> str:
         """Return where an address leads if it names an ExternalName Service; else the same."""
         labels = address.split(".")
         key = cluster_addresses.named_service(address)
         if len(labels) == 2:
-            key = labels[1], labels[0]
+            name, namespace = labels
+            key = namespace, name
         service = self._services.get(key) if key else None
         return service.external_name.lower() if service and service.external else address
 
-    def _is_of(self, key: Key, address: str, port: int) -> bool:
+    def _may_lead_to(self, key: Key, address: str, port: int) -> bool:
         """Say whether an address and a port may lead to the Service of a proxy."""
         namespace, name = key
         if key == cluster_addresses.named_service(address):
@@ -76,19 +80,20 @@ class WaysToProxies:
         if service is None:
             return address in (name, f"{name}.{namespace}")
         spellings = [name, f"{name}.{namespace}", service.external_name, *service.addresses]
-        if isinstance(further := spec.get("externalIPs"), list):
-            spellings += further
+        external_ips = spec.get("externalIPs")
+        if isinstance(external_ips, list):
+            spellings += external_ips
         return address in spellings and any(port in (it.port, it.target) for it in service.ports)
 
     def _is_of_unknown_proxy(self, address: str, port: int) -> bool:
         """Say whether a status has an address, or a route serves it as a name in the LAN."""
         if port not in _WEB_PORTS:
             return False
-        return address in self._in_status or any(
-            it.host == address for it in self._routes.at(address)
-        )
+        if address in self._status_addresses:
+            return True
+        return any(it.host == address for it in self._routes.at(address))
 
-    def _why(self, target: Backend, proxy: Key | None, destination: Destination) -> str:
+    def _refusal(self, target: Backend, proxy: Key | None, destination: Destination) -> str:
         """Return the reason for a target, with the step that would let its host move."""
         whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
         reason = (
@@ -101,8 +106,11 @@ class WaysToProxies:
             return f"{reason}. {condition}, add --site {shlex.quote(','.join(outside))}"
         if cluster_addresses.named_service(target.ip):
             return f"{reason}. pic finds no such Service with that port"
-        name = f"{proxy[1]}.{proxy[0]}.svc.{self._domain}" if proxy else "the proxy's Service"
-        service = f"{name} and a port of that Service"
+        address = "the proxy's Service"
+        if proxy:
+            namespace, name = proxy
+            address = f"{name}.{namespace}.svc.{self._domain}"
+        service = f"{address} and a port of that Service"
         if outside:
             return f"{reason}. {condition}, change the target to {service} in the dashboard"
         return f"{reason}. Change the target to {service} in the dashboard"

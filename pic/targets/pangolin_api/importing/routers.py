@@ -14,7 +14,7 @@ from pic.planning.hosts import reached
 from pic.planning.sources import paths
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError
 
-_GROUP = re.compile(r"\$\{?(\w+)\}?")
+_GROUP_REFERENCE = re.compile(r"\$\{?(\w+)\}?")
 
 
 class _Rule(NamedTuple):
@@ -46,7 +46,7 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
     """
     rule = _rule(old)
     if rule != _rule(new):
-        yield _new_rule(rule, new)
+        yield _describe_new_rule(rule, new)
     middleware = _middleware(old)
     new_middleware = _middleware(new)
     if middleware == new_middleware:
@@ -58,8 +58,9 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
             f"requests for {rule.path} get the header X-Replaced-Path in place of"
             " X-Forwarded-Prefix"
         )
-    for path in _samples(rule):
-        before, after = _arrival(middleware, path), _arrival(new_middleware, path)
+    for path in _sample_paths(rule):
+        before = _rewritten(middleware, path)
+        after = _rewritten(new_middleware, path)
         if before == after:
             continue
         change = f"{path} arrives as {after} in place of {before}"
@@ -68,7 +69,7 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
         yield change
 
 
-def _new_rule(rule: _Rule, new: Backend) -> str:
+def _describe_new_rule(rule: _Rule, new: Backend) -> str:
     """Return the words for a rule that pic writes in another way."""
     # The proxy compares with the decoded path. pic's spelling would wake a dead route.
     if "%" in rule.path:
@@ -89,24 +90,24 @@ def _rule(target: Backend) -> _Rule:
 def _middleware(target: Backend) -> _Middleware | None:
     """Return the middleware that Pangolin builds for a target; None if it builds none."""
     kind = target.rewrite_type
-    new = target.rewrite
-    if not (kind and new and target.path and target.match):
+    new_path = target.rewrite
+    if not (kind and new_path and target.path and target.match):
         return None
     rule = _rule(target)
     if kind != RewriteType.REGEX:
-        new = f"/{new.removeprefix('/')}"
+        new_path = f"/{new_path.removeprefix('/')}"
     # With the type `exact`, even a prefix or an expression is taken as one literal path.
     if kind == RewriteType.EXACT or rule.match == MatchType.EXACT:
-        return _Middleware(f"^{paths.quote(rule.path)}$", new)
+        return _Middleware(f"^{paths.quote(rule.path)}$", new_path)
     if rule.match == MatchType.REGEX:
-        return _Middleware(paths.unmarked(rule.path), new)
+        return _Middleware(paths.unmarked(rule.path), new_path)
     if kind == RewriteType.STRIP_PREFIX:
-        return _Middleware(rule.path, "" if new == "/" else new, strips=True)
+        return _Middleware(rule.path, "" if new_path == "/" else new_path, strips=True)
     rest = "$1" if kind == RewriteType.PREFIX else ""
-    return _Middleware(f"^{paths.quote(rule.path)}(.*)", new + rest)
+    return _Middleware(f"^{paths.quote(rule.path)}(.*)", new_path + rest)
 
 
-def _samples(rule: _Rule) -> list[str]:
+def _sample_paths(rule: _Rule) -> list[str]:
     """Return some requests that an exact path or a prefix matches."""
     if rule.match == MatchType.EXACT:
         return [rule.path]
@@ -114,19 +115,19 @@ def _samples(rule: _Rule) -> list[str]:
     return list(dict.fromkeys((rule.path, f"{stem}/", f"{stem}/x")))
 
 
-def _arrival(middleware: _Middleware, path: str) -> str:
+def _rewritten(middleware: _Middleware, path: str) -> str:
     """Return the path at which a backend gets a request. The pattern is none of a user's."""
     if middleware.strips:
         rest = path.removeprefix(middleware.pattern)
         if rest:
             rest = f"/{rest.removeprefix('/')}"
-        return middleware.replacement + rest or "/"
+        return (middleware.replacement + rest) or "/"
     found = re.match(middleware.pattern, path)
     if found is None:
         return path
-    groups = {str(at): it or "" for at, it in enumerate((found[0], *found.groups()))}
-    start = _GROUP.sub(lambda it: groups.get(it[1], ""), middleware.replacement)
-    return start + path[found.end() :] or "/"
+    groups = {str(number): it or "" for number, it in enumerate((found[0], *found.groups()))}
+    start = _GROUP_REFERENCE.sub(lambda it: groups.get(it[1], ""), middleware.replacement)
+    return (start + path[found.end() :]) or "/"
 
 
 def _elements(path: str) -> list[str]:

@@ -20,8 +20,8 @@ def of(target: Backend, service: Service, settings: Settings) -> Values:
     return {
         "backend-scheme": _scheme(target, service, settings),
         "path-regex": path_type == _EXPRESSION,
-        **_of_rewrite(target, path_type),
-        **_of_check(target),
+        **_rewrite_annotations(target, path_type),
+        **_health_check_annotations(target),
     }
 
 
@@ -50,25 +50,25 @@ def _scheme(target: Backend, service: Service, settings: Settings) -> Scheme | N
     return None
 
 
-def _of_rewrite(target: Backend, path_type: str) -> Values:
+def _rewrite_annotations(target: Backend, path_type: str) -> Values:
     """Return the annotations for the rewrite of a target. One without a new path does nothing."""
     kind = target.rewrite_type
-    new = target.rewrite
-    if not (kind and new):
+    new_path = target.rewrite
+    if not (kind and new_path):
         return {}
     if kind != RewriteType.REGEX:
-        new = f"/{new.removeprefix('/')}"
+        new_path = f"/{new_path.removeprefix('/')}"
     if (
         kind == RewriteType.STRIP_PREFIX
         and target.match == MatchType.PREFIX
         and path_type == _EXPRESSION
     ):
         # The expression takes the final slash of the prefix, so the new path brings one.
-        new = f"{new.rstrip('/')}/"
-    return {"rewrite-type": kind, "rewrite-path": new}
+        new_path = f"{new_path.rstrip('/')}/"
+    return {"rewrite-type": kind, "rewrite-path": new_path}
 
 
-def _of_check(target: Backend) -> Values:
+def _health_check_annotations(target: Backend) -> Values:
     """Return the annotations for the health check of a target."""
     check = target.health
     # pic leaves a check alone that it cannot describe, which has no path.
@@ -76,8 +76,8 @@ def _of_check(target: Backend) -> Values:
         return {}
     is_tcp = check.mode == "tcp"
     return {
-        "health-check-mode": is_tcp and check.mode,
-        "health-check-path": not is_tcp and check.path,
+        "health-check-mode": check.mode if is_tcp else None,
+        "health-check-path": None if is_tcp else check.path,
         "health-check-interval": check.interval,
         "health-check-port": check.port,
         "health-check-status": check.status,

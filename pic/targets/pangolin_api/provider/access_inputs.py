@@ -30,12 +30,12 @@ _TEXT = {"type": "string"}
 _FLAG = {"type": "boolean"}
 _NUMBER = {"type": "integer"}
 _SCHEMAS = {str: _TEXT, bool: _FLAG, int: _NUMBER}
-_RULE = ("action", "match", "value")
+_RULE_FIELDS = ("action", "match", "value")
 TYPES: Mapping[str, object] = {
     RULE_TYPE: {
         "type": "object",
-        "properties": dict.fromkeys(_RULE, _TEXT),
-        "required": [*_RULE],
+        "properties": dict.fromkeys(_RULE_FIELDS, _TEXT),
+        "required": [*_RULE_FIELDS],
     },
 }
 FIELDS: Mapping[str, Mapping[str, object]] = {
@@ -78,13 +78,13 @@ def encode(wanted: Wanted) -> dict[str, Any]:
         RESPONSE_HEADERS: wanted.response_headers,
     }
     return {
-        RULES: None if wanted.rules is None else [*map(_rule, sorted(wanted.rules))],
+        RULES: None if wanted.rules is None else [*map(_encode_rule, sorted(wanted.rules))],
         **{name: None if it is None else sorted(it) for name, it in lists.items()},
         **wanted.pass_through.by_field(),
     }
 
 
-def _rule(rule: PangolinRule) -> Raw:
+def _encode_rule(rule: PangolinRule) -> Raw:
     return {"action": rule.action, "match": rule.match, "value": rule.value}
 
 
@@ -94,31 +94,48 @@ def decode(properties: Raw) -> Parts:
     Raises:
         MalformedError: A property has the wrong type.
     """
-    rules, roles, users, emails, lines, answered = (_list(properties, it) for it in LISTS)
+    rules = _optional_list(properties, RULES)
+    roles = _optional_list(properties, ROLES)
+    users = _optional_list(properties, USERS)
+    emails = _optional_list(properties, EMAILS)
+    headers = _optional_list(properties, HEADERS)
+    response_headers = _optional_list(properties, RESPONSE_HEADERS)
     given = (option for option in OPTIONS if properties.get(option.field) is not None)
     return {
-        "rules": None if rules is None else tuple(_decoded(*it) for it in enumerate(rules, 1)),
-        "roles": None if roles is None else frozenset(map(_number, roles)),
+        "rules": None if rules is None else _decode_rules(rules),
+        "roles": None if roles is None else frozenset(map(_role_id, roles)),
         "users": None if users is None else frozenset(map(text, users)),
         "emails": None if emails is None else frozenset(map(text, emails)),
-        "headers": None if lines is None else tuple(map(text, lines)),
-        "response_headers": None if answered is None else tuple(map(text, answered)),
+        "headers": _header_lines(headers),
+        "response_headers": _header_lines(response_headers),
         "pass_through": OptionValues({it: it.type.from_json(properties[it.field]) for it in given}),
     }
 
 
-def _list(properties: Raw, name: str) -> Sequence[object] | None:
+def _optional_list(properties: Raw, name: str) -> Sequence[object] | None:
     value = properties.get(name)
     return None if value is None else sequence(value, name)
 
 
-def _decoded(at: int, value: object) -> PangolinRule:
-    row = mapping(value, "a rule")
-    action, match, it = (text(row.get(name)) for name in _RULE)
-    return PangolinRule(at, action, match, it)
+def _header_lines(values: Sequence[object] | None) -> tuple[str, ...] | None:
+    return None if values is None else tuple(map(text, values))
 
 
-def _number(value: object) -> int:
+def _decode_rules(values: Sequence[object]) -> tuple[PangolinRule, ...]:
+    rules = []
+    for priority, value in enumerate(values, start=1):
+        row = mapping(value, "a rule")
+        rule = PangolinRule(
+            priority=priority,
+            action=text(row.get("action")),
+            match=text(row.get("match")),
+            value=text(row.get("value")),
+        )
+        rules.append(rule)
+    return tuple(rules)
+
+
+def _role_id(value: object) -> int:
     number = integer(value)
     if number is None:
         raise MalformedError("the id of a role is no number")
@@ -136,7 +153,7 @@ def normal(properties: Raw) -> dict[str, object]:
     """Return the properties in a form in which equal ones are equal; empty is absent."""
     parts = decode(properties)
     values: dict[str, object] = {
-        RULES: [{**_rule(it), "value": it.planned.value} for it in parts["rules"] or ()],
+        RULES: [{**_encode_rule(it), "value": it.planned.value} for it in parts["rules"] or ()],
         ROLES: sorted(parts["roles"] or ()),
         USERS: sorted(parts["users"] or ()),
         EMAILS: sorted(parts["emails"] or ()),
@@ -154,9 +171,10 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
         before: What the engine stores of the last deployment.
         properties: What is asked for now.
     """
-    ended = {
-        name: type(it)() for name, it in normal(before).items() if properties.get(name) is None
-    }
+    ended = {}
+    for name, old_value in normal(before).items():
+        if properties.get(name) is None:
+            ended[name] = type(old_value)()  # The empty value of its type: [], "", 0 or False.
     return {**properties, **ended}
 
 
@@ -165,10 +183,12 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
     parts = decode(asked)
     fields = live.fields
     emails = live.emails if live.flag(WHITELIST) else ()
-    # What Pangolin does not show is as pic has written it.
-    users = live.users | (parts["users"] or set()) if live.hides_users else live.users
+    users = live.users
+    if live.hides_users:
+        # Pangolin does not list all users, so assume that those whom pic has written are there.
+        users = users | (parts["users"] or set())
     found: dict[str, object] = {
-        RULES: [*map(_rule, live.rules_in_force)],
+        RULES: [*map(_encode_rule, live.rules_in_force)],
         ROLES: sorted(live.roles),
         USERS: sorted(users),
         EMAILS: sorted(emails),

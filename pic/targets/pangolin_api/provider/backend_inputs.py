@@ -88,7 +88,9 @@ def _decode_health(value: object) -> HealthCheck | None:
     row = mapping(value, "a health check")
     if row.get("enabled") not in (None, True):
         return CHECK_OFF
-    port, interval, status = (integer(row.get(name)) for name in ("port", "interval", "status"))
+    port = integer(row.get("port"))
+    interval = integer(row.get("interval"))
+    status = integer(row.get("status"))
     path = text(row.get("path")) or "/"
     mode = text(row.get("mode")) or "http"
     return HealthCheck(path, interval, port, mode=mode, status=status)
@@ -112,26 +114,31 @@ def ending(before: Raw, properties: Raw) -> Raw:
     """Return properties whose health checks remove a status that only the last deployment set."""
     if not any(backend.health and backend.health.status for backend in decode(before)):
         return properties
-    return {**properties, TARGETS: [encode(_with_status(it)) for it in decode(properties)]}
+    return {**properties, TARGETS: [encode(_with_explicit_status(it)) for it in decode(properties)]}
 
 
-def _with_status(backend: Backend) -> Backend:
+def _with_explicit_status(backend: Backend) -> Backend:
     check = backend.health
-    return replace(backend, health=check and replace(check, status=check.status or 0))
+    if not check:
+        return backend
+    return replace(backend, health=replace(check, status=check.status or 0))
 
 
 def of_live(live: Live, state: Raw) -> list[dict[str, object]]:
     """Return the backends of a live resource, with the health checks that the state has set."""
-    asked = {_route(backend): backend.health for backend in decode(state) if backend.health}
+    managed_checks = {
+        _identity(backend): backend.health for backend in decode(state) if backend.health
+    }
     rows = []
     for target in live.targets:
         backend = _decode({**target.fields, HEALTH: None})
-        check = asked.get(_route(backend))
-        rows.append(encode(replace(backend, health=check and _live_health(target.fields, check))))
+        managed_check = managed_checks.get(_identity(backend))
+        health = _live_health(target.fields, managed_check) if managed_check else None
+        rows.append(encode(replace(backend, health=health)))
     return rows
 
 
-def _route(backend: Backend) -> tuple[object, ...]:
+def _identity(backend: Backend) -> tuple[object, ...]:
     return backend.site, backend.ip, backend.port, backend.method, backend.path, backend.match
 
 

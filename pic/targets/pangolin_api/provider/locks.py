@@ -31,7 +31,7 @@ def problems(value: object) -> Iterator[str]:
             yield f"{lock} is not an authentication method that refers to a version of a Secret"
 
 
-def _ids(state: Raw) -> dict[str, int | None]:
+def _stored_ids(state: Raw) -> dict[str, int | None]:
     return {lock: integer(it) for lock, it in mapping(state.get(LOCK_IDS), LOCK_IDS).items()}
 
 
@@ -45,15 +45,17 @@ def renewed(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
 
 def refreshed(state: Raw, live: Ids) -> dict[str, object]:
     """Return what the state keeps of its locks, now that Pangolin has these."""
-    ids = _ids(state)
+    stored_ids = _stored_ids(state)
     kept = {lock: stamp for lock, stamp in stamps(state).items() if stamp and lock in live}
-    return _outputs(kept, {lock: live[lock] for lock in kept if live[lock] == ids.get(lock)})
+    unchanged_ids = {lock: live[lock] for lock in kept if live[lock] == stored_ids.get(lock)}
+    return _outputs(kept, unchanged_ids)
 
 
 def written(properties: Raw, live: Ids) -> dict[str, object]:
     """Return what the state keeps of the locks of a resource that is as asked."""
     asked = stamps(properties)
-    return _outputs(asked, {lock: live[lock] for lock in asked if asked[lock] and lock in live})
+    ids = {lock: live[lock] for lock in asked if asked[lock] and lock in live}
+    return _outputs(asked, ids)
 
 
 def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
@@ -66,14 +68,20 @@ def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
     """
     before = stamps(state)
     asked = stamps(properties)
-    ids = {lock: it for lock, it in _ids(state).items() if it is not None}
-    kept = {**asked, **{lock: stamp for lock, stamp in before.items() if stamp}}
-    return _outputs({**kept, **{lock: asked[lock] for lock in new}}, {**ids, **new})
+    ids = {lock: it for lock, it in _stored_ids(state).items() if it is not None}
+    old_stamps = {lock: stamp for lock, stamp in before.items() if stamp}
+    written_stamps = {lock: asked[lock] for lock in new}
+    return _outputs({**asked, **old_stamps, **written_stamps}, {**ids, **new})
 
 
-def _outputs(named: Mapping[str, str], ids: Ids) -> dict[str, object]:
-    vouched = {
-        lock: stamp if lock in ids or not stamp else Stamp.of(stamp).secret
-        for lock, stamp in named.items()
-    }
-    return {name: it for name, it in ((STAMPS, vouched), (LOCK_IDS, dict(ids))) if it}
+def _outputs(lock_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
+    stored_stamps = {}
+    for lock, stamp in lock_stamps.items():
+        is_in_doubt = bool(stamp) and lock not in ids
+        stored_stamps[lock] = Stamp.of(stamp).secret if is_in_doubt else stamp
+    outputs: dict[str, object] = {}
+    if stored_stamps:
+        outputs[STAMPS] = stored_stamps
+    if ids:
+        outputs[LOCK_IDS] = dict(ids)
+    return outputs

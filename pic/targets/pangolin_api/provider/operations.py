@@ -102,17 +102,17 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
     values = {lock: link.read_secret(lock, it) for lock, it in wanted.locks.items() if it}
     wanted = replace(wanted, renewed=frozenset(values), credentials=lambda lock, _: values[lock])
     if wanted.private or properties.get(WAS_PRIVATE):
-        _remove_twins(link, wanted)
+        _remove_other_visibility(link, wanted)
     try:
         if wanted.private:
             return private_writing.create(client.reader, wanted), resource.outputs(properties)
         number = client.create(wanted)
     except UnfinishedError as error:
-        raise _partial(error, properties, {}, {}) from error
+        raise _partial_error(error, properties, {}, {}) from error
     return number, _outputs(client, number, properties)
 
 
-def _remove_twins(link: SharedClient, wanted: Wanted) -> None:
+def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:
     """Delete what the host has of the other visibility, whether or not the state has it."""
     reader = link.client.reader
     if not wanted.private:
@@ -131,8 +131,8 @@ def _remove_twins(link: SharedClient, wanted: Wanted) -> None:
         try:
             link.removals.remove(row.id)
         except PangolinError as error:
-            fate = _disable(link, row.id, wanted.host)
-            message = f"host {wanted.host} is not private yet: {error}. {fate}"
+            outcome = _disable(link, row.id, wanted.host)
+            message = f"host {wanted.host} is not private yet: {error}. {outcome}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
 
 
@@ -160,41 +160,58 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     if state.get(UNCLAIMED) and resource.OBJECT not in properties:
         # These are the inputs of its import. No plan has asked for it, so it stays that of others.
         return state
-    ending = backend_inputs.ending(state, access_inputs.ending(state, properties))
-    wanted = inputs.decode(ending)
+    with_removals = backend_inputs.ending(state, access_inputs.ending(state, properties))
+    wanted = inputs.decode(with_removals)
     client = link.client
-    ended = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
-    wanted = replace(wanted, locks={**ended, **wanted.locks}, credentials=link.read_secret)
+    removed_locks = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
+    wanted = replace(wanted, locks={**removed_locks, **wanted.locks}, credentials=link.read_secret)
     declared = inputs.decode(properties)
     # The id of each lock that has to be written, before that; None if it is missing.
-    before: dict[str, int | None] = {}
+    old_lock_ids: dict[str, int | None] = {}
 
     def send(live: Live) -> lag.Lag:
-        _refuse_another(number, live.host, live.nice_id, state)
+        _check_is_same_resource(number, live.host, live.nice_id, state)
         if wanted.private:
             private_writing.update(client.reader, live, wanted)
             return lag.NO_LAG
-        renewed = locks.renewed(state, properties, live.locks)
-        if properties.get(resource.KEEPS_LOCKS):
-            renewed -= live.locks.keys() - locks.stamps(state).keys()
-            renewed -= {it for it in renewed.intersection(live.locks) if not _can_write(wanted, it)}
-        before.update({it: live.locks.get(it) for it in renewed})
+        to_write = _locks_to_write(wanted, live, state, properties)
+        old_lock_ids.update({lock: live.locks.get(lock) for lock in to_write})
         asked = inputs.decode(resource.outputs(properties))
-        earlier = lag.left(state, inputs.decode(state), asked, time.time())
-        sent = _with_unseen_block(_without_opening(wanted, declared, live), live, state, properties)
-        return client.update(live, replace(sent, renewed=frozenset(before)), earlier)
+        earlier_lag = lag.left(state, inputs.decode(state), asked, time.time())
+        sent = _without_opening(wanted, declared, live)
+        sent = _with_unseen_block(sent, live, state, properties)
+        return client.update(live, replace(sent, renewed=frozenset(old_lock_ids)), earlier_lag)
 
     try:
         if why := text(properties.get(resource.UNREAD)):
             unread = invalid(why)
-            behind = _protect(client, number, state, wanted, unread)
+            proxy_lag = _protect_unreadable(client, number, state, wanted, unread)
         else:
-            behind = _from_live(client, number, state, wanted, send)
+            proxy_lag = _read_and_send(client, number, state, wanted, send)
     except UnfinishedError as error:
-        now = _lock_ids(client, number, wanted.host) if before else {}
-        written = {lock: it for lock, it in now.items() if before.get(lock, it) != it}
-        raise _partial(error, properties, state, written) from error
-    return {**_outputs(client, number, properties), **lag.outputs(behind, time.time())}
+        new_lock_ids = _lock_ids(client, number, wanted.host) if old_lock_ids else {}
+        written = {
+            lock: it
+            for lock, it in new_lock_ids.items()
+            if lock in old_lock_ids and old_lock_ids[lock] != it
+        }
+        raise _partial_error(error, properties, state, written) from error
+    return {**_outputs(client, number, properties), **lag.outputs(proxy_lag, time.time())}
+
+
+def _locks_to_write(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> frozenset[str]:
+    """Return the locks that an update has to write from their Secrets.
+
+    `KEEPS_LOCKS` says that a Secret of the host was missing or unusable when pic planned. Then a
+    live lock stays as it is if the state does not know the lock, or if its Secret gives no value.
+    """
+    renewed = locks.renewed(state, properties, live.locks)
+    if not properties.get(resource.KEEPS_LOCKS):
+        return renewed
+    unknown_to_state = live.locks.keys() - locks.stamps(state).keys()
+    renewed -= unknown_to_state
+    unwritable = {it for it in renewed.intersection(live.locks) if not _can_write(wanted, it)}
+    return renewed - unwritable
 
 
 def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> Wanted:
@@ -222,11 +239,10 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
 
     The guard has judged the declaration, and has counted on all else to stay.
     """
-    has = live.in_force
-    opened = {
-        it.part
-        for it in widenings(declared.declared.filled_from(has), wanted.declared.filled_from(has))
-    }
+    in_force = live.in_force
+    as_judged = declared.declared.filled_from(in_force)
+    with_removals = wanted.declared.filled_from(in_force)
+    opened = {it.part for it in widenings(as_judged, with_removals)}
     if Part.RULES in opened:
         wanted = replace(wanted, rules=declared.rules)
     if Part.SSO in opened:
@@ -234,14 +250,14 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
     return wanted
 
 
-def _from_live(
+def _read_and_send(
     client: Client, number: ResourceId, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
 ) -> lag.Lag:
     """Send a change of the resource as it is now."""
     try:
         live = read(client, number, wanted)
     except RejectedError as error:
-        return _protect(client, number, state, wanted, error)
+        return _protect_unreadable(client, number, state, wanted, error)
     if live is None:
         raise GoneError(
             f"resource {number} of {wanted.host} was deleted in Pangolin. Run pic again"
@@ -262,26 +278,26 @@ def _lock_ids(client: Client, number: ResourceId, host: str) -> locks.Ids:
     return {}
 
 
-def _partial(
+def _partial_error(
     error: UnfinishedError, properties: Raw, before: Raw, written: locks.Ids
 ) -> PartialError:
-    left = resource.unfinished(properties, before, written)
-    return PartialError(Partial(str(error.resource), wrapped(left)), error)
+    state = resource.unfinished(properties, before, written)
+    return PartialError(Partial(str(error.resource), wrapped(state)), error)
 
 
-def _protect(
+def _protect_unreadable(
     client: Client, number: ResourceId, state: Raw, wanted: Wanted, why: PangolinError
 ) -> lag.Lag:
     """Fail the update of a resource that only the list shows, but send its block and its login."""
     if number.private:
         if found := read(client, number):
-            _refuse_another(number, found.host, found.nice_id, state)
+            _check_is_same_resource(number, found.host, found.nice_id, state)
             private_writing.close(client.reader, number, wanted)
         raise why
     row = client.catalogue.row(number)
     if row is None:
         raise why
-    _refuse_another(number, row.host, row.nice_id, state)
+    _check_is_same_resource(number, row.host, row.nice_id, state)
     fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
     targets = tuple(LiveTarget(target.id, {}) for target in row.targets)
     live = Live(number, row.host, fields, targets, unread={"resource": why}, locks=row.lock_ids)
@@ -291,22 +307,23 @@ def _protect(
 def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
     """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
     client = link.client
-    if row := client.catalogue.row(number) if number.public else None:
+    row = client.catalogue.row(number) if number.public else None
+    if row:
         host = row.host
         port = row.port
         nice_id = row.nice_id
-        is_bare = naming.is_unfinished(row)
+        is_killed_create = naming.is_unfinished(row)
     # It may have come after the list.
     elif live := read(client, number):
         host = live.host
         port = live.port
         nice_id = live.nice_id
-        is_bare = False
+        is_killed_create = False
     else:
         return
-    _refuse_another(number, host, nice_id, state)
+    _check_is_same_resource(number, host, nice_id, state)
     # A take-over has not marked it yet, or someone has renamed it in order to keep it.
-    if not naming.is_marker(nice_id) and not is_bare:
+    if not naming.is_marker(nice_id) and not is_killed_create:
         return
     if resource.is_taken(nice_id, state):
         return
@@ -316,7 +333,7 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
         link.removals.remove(number, port)
 
 
-def _refuse_another(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
+def _check_is_same_resource(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
     if not resource.is_same(host, nice_id, state):
         raise invalid(
             f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"

@@ -52,7 +52,9 @@ class PangolinProvider(sdk.Provider):
     async def configure(self, request: sdk.ConfigureRequest) -> sdk.ConfigureResponse:
         """Store where Pangolin is; send nothing yet."""
         args = plain(request.args)
-        server = ApiServer(*(text(args.get(name)) for name in ("url", "org", "ca")))
+        server = ApiServer(
+            url=text(args.get("url")), org=text(args.get("org")), ca=text(args.get("ca"))
+        )
         if not server.url or not server.org:
             raise invalid(
                 f"the provider needs url and org: set {wording.setting('pangolinUrl')} and"
@@ -60,8 +62,9 @@ class PangolinProvider(sdk.Provider):
             )
         self._link = SharedClient(lambda: self._connect(server))
         if self._secrets and args.get(READS_SECRETS):
-            cluster = text(args.get("kubeconfig")), text(args.get("context"))
-            self._link.read_secret = self._secrets(*cluster)
+            kubeconfig = text(args.get("kubeconfig"))
+            context = text(args.get("context"))
+            self._link.read_secret = self._secrets(kubeconfig, context)
         return sdk.ConfigureResponse(accept_secrets=True, supports_preview=True)
 
     async def check(self, request: sdk.CheckRequest) -> sdk.CheckResponse:
@@ -85,7 +88,7 @@ class PangolinProvider(sdk.Provider):
         if request.preview:
             return sdk.CreateResponse("", request.properties)
         properties = plain(request.properties)
-        number, outputs = await self._do(lambda link: operations.create(link, properties))
+        number, outputs = await self._in_thread(lambda link: operations.create(link, properties))
         return sdk.CreateResponse(str(number), wrapped(outputs))
 
     async def read(self, request: sdk.ReadRequest) -> sdk.ReadResponse:
@@ -100,13 +103,14 @@ class PangolinProvider(sdk.Provider):
         asked = inputs.decode(known)
         unchanged = sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
         try:
-            live = await self._do(lambda link: operations.read(link.client, number, asked))
+            live = await self._in_thread(lambda link: operations.read(link.client, number, asked))
         except (RejectedError, NoRouteError) as error:
-            is_of_one = isinstance(error, RejectedError) and error.kind is not FailureClass.AUTH
-            if not state and (row := await self._do(lambda it: operations.as_listed(it, number))):
-                # Without its import, the host would not get the update that blocks it.
-                return sdk.ReadResponse(request.resource_id, wrapped(row), wrapped(row))
-            if not state or not (number.private or is_of_one):
+            if not state:
+                row = await self._in_thread(lambda link: operations.as_listed(link, number))
+                if row:
+                    # Without its import, the host would not get the update that blocks it.
+                    return sdk.ReadResponse(request.resource_id, wrapped(row), wrapped(row))
+            if not state or not (number.private or _concerns_one_resource(error)):
                 raise
             # A refresh that fails ends the run for all hosts, also those that Pangolin shows.
             return unchanged
@@ -117,12 +121,12 @@ class PangolinProvider(sdk.Provider):
             return unchanged
         if state and readback.unknown(live, asked):
             # What is unread must not enter the state as absent. The update says what is wrong.
-            left = resource.unfinished(given or state, state)
-            return sdk.ReadResponse(request.resource_id, wrapped(left), request.inputs)
+            unfinished = resource.unfinished(given or state, state)
+            return sdk.ReadResponse(request.resource_id, wrapped(unfinished), request.inputs)
         found = resource.live_outputs(live, known)
         # No update undoes a shared policy, so the inputs go on saying what was declared.
-        back = given if given and live.policy else resource.live_inputs(found, given)
-        return sdk.ReadResponse(request.resource_id, wrapped(found), wrapped(back))
+        new_inputs = given if given and live.policy else resource.live_inputs(found, given)
+        return sdk.ReadResponse(request.resource_id, wrapped(found), wrapped(new_inputs))
 
     async def update(self, request: sdk.UpdateRequest) -> sdk.UpdateResponse:
         """Change a resource in place, from what Pangolin has now.
@@ -135,21 +139,23 @@ class PangolinProvider(sdk.Provider):
         number = resource.parse_id(request.resource_id)
         state = plain(request.olds)
         properties = plain(request.news)
-        outputs = await self._do(lambda link: operations.update(link, number, state, properties))
+        outputs = await self._in_thread(
+            lambda link: operations.update(link, number, state, properties)
+        )
         return sdk.UpdateResponse(wrapped(outputs))
 
     async def delete(self, request: sdk.DeleteRequest) -> None:
         """Unpublish a host, and look that it is gone; one that is gone is fine."""
         number = resource.parse_id(request.resource_id)
         state = plain(request.properties)
-        await self._do(lambda link: operations.remove(link, number, state))
+        await self._in_thread(lambda link: operations.remove(link, number, state))
 
     async def cancel(self) -> None:
         """Finish the calls that have begun, and refuse those that wait."""
         self._is_cancelled = True
         await asyncio.to_thread(self._threads.shutdown)
 
-    async def _do(self, work: Callable[[SharedClient], T]) -> T:
+    async def _in_thread(self, work: Callable[[SharedClient], T]) -> T:
         link = self._link
         if link is None:
             raise PangolinError(NOT_CONFIGURED)
@@ -162,3 +168,8 @@ class PangolinProvider(sdk.Provider):
         if self._is_cancelled:
             raise PangolinError(INTERRUPTED)
         return await asyncio.get_running_loop().run_in_executor(self._threads, begin)
+
+
+def _concerns_one_resource(error: PangolinError) -> bool:
+    """Say whether Pangolin has refused one resource, and not the API key or the whole route."""
+    return isinstance(error, RejectedError) and error.kind is not FailureClass.AUTH

@@ -26,7 +26,7 @@ UNREAD = "unread"
 # These are no outputs, so that they cause no update by themselves.
 KEEPS_LOCKS = "keepsLocks"
 ENDS_BLOCK = "endsBlock"
-_PLACE = ("domainId", "subdomain")
+_DOMAIN_FIELDS = ("domainId", "subdomain")
 _REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
 _TEXT = {"type": "string"}
@@ -146,13 +146,13 @@ def _host_problems(host: str) -> Iterator[str]:
 def _targets_problems(value: object) -> Iterator[str]:
     rows = [mapping(row, "a target") for row in sequence(value, TARGETS)]
     for row in rows:
-        yield from _fields_problems(row)
+        yield from _target_field_problems(row)
     # What Pangolin would accept and serve otherwise.
-    typed = [{**row, HEALTH: None} for row in rows]
-    yield from steps.problems(inputs.decode({TARGETS: typed}))
+    without_health_checks = [{**row, HEALTH: None} for row in rows]
+    yield from steps.problems(inputs.decode({TARGETS: without_health_checks}))
 
 
-def _fields_problems(row: Raw) -> Iterator[str]:
+def _target_field_problems(row: Raw) -> Iterator[str]:
     port = integer(row.get("port"))
     where = f"target {text(row.get('ip'))}:{'' if port is None else port}"
     for name in sorted(row.keys() - PROPERTIES.keys()):
@@ -182,7 +182,8 @@ def _has_type(value: object, schema: Mapping[str, object]) -> bool:
 
 def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     """Yield each property that differs, and whether it needs a new resource."""
-    before, after = _normal(old), outputs(new)
+    before = _normal(old)
+    after = outputs(new)
     # Only the run that makes a repair declares its count.
     after.setdefault(REPAIRS, before.get(REPAIRS))
     # An import finds a resource under the host that someone has given it. Its niceId is made of the
@@ -190,7 +191,8 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     is_renamed = naming.is_for(text(before.get("niceId")), text(after.get(HOST)))
     for name in _FIELDS:
         if before.get(name) != after.get(name):
-            yield name, name == PRIVATE or (name == HOST and not is_renamed)
+            needs_replacement = name == PRIVATE or (name == HOST and not is_renamed)
+            yield name, needs_replacement
 
 
 def outputs(properties: Raw) -> dict[str, object]:
@@ -227,9 +229,11 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     host = text(state.get(HOST)) or live.host
     # The host says where the resource is; a base domain matters only if it results in another host.
     is_moved = live.host != host
-    place = {} if is_moved else {name: state.get(name, live.fields.get(name)) for name in _PLACE}
+    domain: dict[str, object] = {}
+    if not is_moved:
+        domain = {name: state.get(name, live.fields.get(name)) for name in _DOMAIN_FIELDS}
     notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
-    own = {
+    overrides = {
         HOST: host,
         TARGETS: backend_inputs.of_live(live, state),
         PRIVATE: live.id.private,
@@ -237,8 +241,9 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     }
 
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
-    found = _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})
-    if (not state or state.get(UNCLAIMED)) and not naming.is_marker(text(found.get("niceId"))):
+    found = _normal({**fields, **domain, **overrides, **access_inputs.of_live(live, state)})
+    is_only_imported = not state or state.get(UNCLAIMED)
+    if is_only_imported and not naming.is_marker(text(found.get("niceId"))):
         found[UNCLAIMED] = True
     return {**found, **locks.refreshed(state, live.locks)}
 
@@ -257,7 +262,8 @@ def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
         return found
     before = _normal(given)
     kept = {name: value for name, value in given.items() if before.get(name) == found.get(name)}
-    return {**kept, **{name: it for name, it in found.items() if before.get(name) != it}}
+    drifted = {name: value for name, value in found.items() if before.get(name) != value}
+    return {**kept, **drifted}
 
 
 def is_same(host: str, nice_id: str, state: Raw) -> bool:
@@ -270,21 +276,24 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
         nice_id: Its niceId.
         state: What the engine knows; empty for an import.
     """
-    known = text(state.get(HOST)), text(state.get("niceId"))
-    return not state or host == known[0] or nice_id == known[1]
+    if not state:
+        return True
+    return host == text(state.get(HOST)) or nice_id == text(state.get("niceId"))
 
 
 def is_taken(nice_id: str, state: Raw) -> bool:
     """Say whether another stack has given a resource its marker since the engine last wrote it."""
     known = text(state.get("niceId"))
-    is_marked = naming.is_marker(known) and naming.is_marker(nice_id)
-    return is_marked and known.rpartition("-")[0] != nice_id.rpartition("-")[0]
+    if not (naming.is_marker(known) and naming.is_marker(nice_id)):
+        return False
+    # The part before the last hyphen names the stack, and the rest is a hash of the host.
+    return known.rpartition("-")[0] != nice_id.rpartition("-")[0]
 
 
 def _normal(properties: Raw) -> dict[str, object]:
-    keys = HOST, "niceId", *_PLACE, OBJECT, UNREAD, REPAIRS
+    keys = HOST, "niceId", *_DOMAIN_FIELDS, OBJECT, UNREAD, REPAIRS
     texts = {name: text(properties.get(name)) for name in keys}
-    return {
+    normal: dict[str, object] = {
         **{name: value for name, value in texts.items() if value},
         "sso": properties.get("sso") is not False,
         "blockAccess": properties.get("blockAccess") is True,
@@ -292,5 +301,7 @@ def _normal(properties: Raw) -> dict[str, object]:
         TARGETS: backend_inputs.normal(properties),
         **access_inputs.normal(properties),
         **{name: True for name in (PRIVATE, WAS_PRIVATE) if properties.get(name) is True},
-        **({locks.STAMPS: stamps} if (stamps := locks.stamps(properties)) else {}),
     }
+    if stamps := locks.stamps(properties):
+        normal[locks.STAMPS] = stamps
+    return normal
