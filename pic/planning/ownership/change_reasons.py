@@ -32,7 +32,7 @@ def of_hosts(
 ) -> dict[Key, Cause]:
     """Return why each live object of this stack is not desired, by namespace and name."""
     hosts = {resource.host for resource in desired.resources}
-    reasons = _RemovalReasons(request, desired.ignored, refusals)
+    reasons = _RemovalReasons(request, ignored=desired.ignored, refusals=refusals)
     return {live.key: reasons.reason(live) for live in inventory.ours if live.host not in hosts}
 
 
@@ -71,7 +71,7 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
 def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
     """Return why each live DNS record of this stack is not desired, by host and family."""
     ids = set(map(record_id, desired.records))
-    reasons = _RemovalReasons(request, {}, by_source(desired.refused_records))
+    reasons = _RemovalReasons(request, ignored={}, refusals=by_source(desired.refused_records))
     return {
         it.key: reasons.record_reason(it.host, request.memory.record(record_id(it)))
         for it in managed_records(request.snapshot.records or (), ids)

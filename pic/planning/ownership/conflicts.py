@@ -117,4 +117,4 @@ def of_record(
     others = memory.other_records(name) if foreign else ()
     own = memory.stored.records.get(name)
     # Another stack's entry counts as live if Pi-hole has a foreign record with its address.
-    return current(own, others, memory, lambda it: it.entry.ip in addresses)
+    return current(own, others, memory, is_live=lambda it: it.entry.ip in addresses)

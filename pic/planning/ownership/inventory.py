@@ -285,7 +285,7 @@ def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> li
             Reason.LABELS_REPAIRED,
             Ref("PangolinResource", resource.namespace, resource.name),
             "another client removed the labels of this object, so pic sets them again",
-            resource.host,
+            host=resource.host,
         )
         for resource in plan
         if inventory.owner_kinds.get(resource.key) is OwnerKind.STRIPPED
@@ -301,7 +301,7 @@ def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[
             live.about,
             f"this host belongs to the stack in {wording.setting('adoptFrom')}, and no Ingress of"
             " this stack asks for it. pic leaves it unchanged",
-            live.host or None,
+            host=live.host or None,
         )
         for live in inventory.earlier
         # An `offered` resource is not that stack's: `pic:takeOver` names its host.

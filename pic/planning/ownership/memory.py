@@ -521,10 +521,10 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
             records={**adopted.records, **complete.records},
         )
     return Memory(
-        ownership,
-        Limits(settings),
-        _with_role_names(complete, snapshot),
-        register,
+        ownership=ownership,
+        limits=Limits(settings),
+        register=_with_role_names(complete, snapshot),
+        stored=register,
         strict=strict and bool(ownership.stack),
         hosts=host_by_object,
         earlier_keys=frozenset(entry.key for entry in adopted.hosts.values()) if adopted else None,

@@ -207,14 +207,14 @@ class RegisterBuilder:
         if spec.enabled is False and self.memory.keeps_hashes:
             set_by_others = replace(set_by_others, enabled=False)
         entry = HostEntry(
-            host,
-            resource.namespace,
-            resource.name,
-            source,
+            host=host,
+            namespace=resource.namespace,
+            name=resource.name,
+            source=source,
             # The declaration of a held host may lack the tunnel, so the old entry supplies it.
-            old.tunnel if old else tunnel_of(resource),
-            sso,
-            block,
+            tunnel=old.tunnel if old else tunnel_of(resource),
+            sso=sso,
+            block_access=block,
             spec_hash=self._spec_hash(resource, registered, lives),
             access=spec.access.in_force,
             tenants=self._tenants(resource, old),
@@ -331,7 +331,7 @@ class RegisterBuilder:
             # This hash matches no plan, so each run reads the host again.
             spec_hash=serialise.UNSETTLED if entry.spec_hash else "",
             role_ids=self._role_ids(entry.host, approved.roles if access.roles else ()),
-            unmanaged=entry.unmanaged if is_live else _set_by_others(approved, set_by_pic),
+            unmanaged=entry.unmanaged if is_live else _set_by_others(approved, own=set_by_pic),
             withheld=True,
         )
 
@@ -378,7 +378,10 @@ class RegisterBuilder:
             # like one between the nodes of a single controller.
             if old and old.proxy and old.ip == record.ip and not old.gone:
                 proxy = old.proxy
-            yield name, RecordEntry(name, record.ip, namespace, source, proxy=proxy)
+            entry = RecordEntry(
+                record=name, ip=record.ip, namespace=namespace, source=source, proxy=proxy
+            )
+            yield name, entry
 
     def _next_entries(
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]
@@ -465,10 +468,10 @@ class RegisterBuilder:
             # This is the bucket with this stack's ids, as new as the state's copy. It also notes
             # the URL of the Pi-hole that has its records.
             current = Bucket(
-                self.settings.stack_id or bucket.stack_id,
-                self.cluster_id,
-                max(bucket.serial, self.serials.get(digit, 0)),
-                pihole,
+                stack_id=self.settings.stack_id or bucket.stack_id,
+                cluster_id=self.cluster_id,
+                serial=max(bucket.serial, self.serials.get(digit, 0)),
+                pihole=pihole,
             )
             is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
             if not is_same or current != stored.buckets.get(digit):
@@ -479,7 +482,9 @@ class RegisterBuilder:
                 kept_hosts.update(bucket_hosts)
                 kept_records.update(bucket_records)
                 buckets[digit] = bucket
-        return Register(RegisterStatus.READ, kept_hosts, kept_records, buckets)
+        return Register(
+            RegisterStatus.READ, hosts=kept_hosts, records=kept_records, buckets=buckets
+        )
 
     def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
         """Return the entries that still matter: present, lately removed, protected or approved.
@@ -532,7 +537,7 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
     guard can hold the host if it comes back without it.
     """
-    set_by_others = _set_by_others(policy, entry.declared)
+    set_by_others = _set_by_others(policy, own=entry.declared)
     access = entry.access
     # A hold may have copied a login or rules of others into the entry. They remain theirs.
     copied = entry.unmanaged
@@ -599,11 +604,11 @@ def entry_of_live(live: LiveResource) -> HostEntry:
     """Return what pic would remember of a live object that no register has."""
     http = live.spec.http
     return HostEntry(
-        live.host,
-        live.namespace,
-        live.name,
-        _first_source(live),
-        tunnel_of(live),
+        host=live.host,
+        namespace=live.namespace,
+        name=live.name,
+        source=_first_source(live),
+        tunnel=tunnel_of(live),
         sso=bool(http.sso),
         block_access=bool(http.block_access),
         access=live.spec.access.in_force,
