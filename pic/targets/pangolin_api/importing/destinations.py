@@ -93,7 +93,8 @@ class Destinations:
         host = str(host_header or row.host)
         planned = [self._as_planned(it, endpoints.get((it.ip, it.port))) for it in targets]
         spec = Spec(targets=tuple(planned))
-        virtual_host = self._virtual_hosts.at(LiveResource("", "", "", host, spec=spec))
+        as_live = LiveResource(namespace="", name="", uid="", host=host, spec=spec)
+        virtual_host = self._virtual_hosts.at(as_live)
         served = virtual_host.served if virtual_host else ()
         routes = [route for it in served for route in it.routes if route.host == host]
         behind_proxy = [(it, backend) for it in routes for backend in it.rule.backends]
@@ -109,8 +110,8 @@ class Destinations:
         used_site_ids = {it.site for it in targets}
         own_sites = [it for it in self._published.sites if it.id in used_site_ids]
         return Destination(
-            targets,
-            endpoints,
+            targets=targets,
+            endpoints=endpoints,
             outside_sites=[it for it in own_sites if it.id not in self.sites],
             vouched_sites=[it for it in own_sites if it.id in self._vouched_sites],
             proxy=virtual_host.proxy if virtual_host else None,

@@ -18,16 +18,16 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
     """Return what is known of a resource before any proposal."""
     live = org.live(row)
     return Entry(
-        row.host,
-        row.name,
-        row.id.number,
-        row.nice_id,
-        row.private,
+        host=row.host,
+        name=row.name,
+        id=row.id.number,
+        nice_id=row.nice_id,
+        private=row.private,
         # Nothing is pic's, so marking what others have set would mark everything.
-        AccessMethods(live, live.policy).as_json(),
-        destination.lines,
-        _flaws(live.policy, destination),
-        Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
+        access=AccessMethods(live, live.policy).as_json(),
+        leads_to=destination.lines,
+        flaws=_flaws(live.policy, destination),
+        outcome=Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
         level=live.policy.label,
         partly_read=bool(live.policy.unknown or live.access.why),
     )

@@ -95,7 +95,7 @@ class Objects:
                 if name and not names.is_object_name(name):
                     raise CannotMoveError(f"Kubernetes would refuse the name {name} in an Ingress")
         for edit in (it for it in proposal.edits if self._is_new(it) and it.spec is None):
-            base = self._base(edit.about, None)
+            base = self._base(edit.about, spec=None)
             has_headers = "header" in json.dumps(base.get("spec")).lower()
             if has_headers or any(map(SECRET_NAME.search, _annotations(base))):
                 raise CannotMoveError(

@@ -85,15 +85,15 @@ def read(
         questions = [Question(it, DetailLevel.WHOLE, _ALL_OPTIONS) for it in batch]
         readings.update(host_reader.read(questions, ""))
     published = Published(
-        settings.pangolin_url,
-        settings.pangolin_org,
-        sites,
-        domains,
+        url=settings.pangolin_url,
+        org=settings.pangolin_org,
+        sites=sites,
+        domains=domains,
         # A resource without a reading was deleted meanwhile.
-        tuple(it for it in rows if it.id in readings),
-        readings,
-        members,
-        reader.dialect.word,
+        resources=tuple(it for it in rows if it.id in readings),
+        readings=readings,
+        members=members,
+        word=reader.dialect.word,
         private_asked=True,
         response_headers=reader.dialect.response_headers,
     )

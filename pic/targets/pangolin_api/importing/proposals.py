@@ -163,8 +163,12 @@ def _propose_direct(
             continue
         address = _external_name(target)
         # The annotations of a port say its site, so each port needs a Service of its own.
-        about = external.name(namespace, live.host if live.port else address, address)
-        new_services[about] = Edit(about, {}, {"type": "ExternalName", "externalName": address})
+        about = external.name(
+            namespace, subject=live.host if live.port else address, address=address
+        )
+        new_services[about] = Edit(
+            about, annotations={}, spec={"type": "ExternalName", "externalName": address}
+        )
         service_targets.append(_ServiceTarget(target, Service(namespace, about.name), target.port))
         if addresses.is_ipv4(address) or not settings.allow_external_name:
             check_port = target.health.port if target.health else None
@@ -173,7 +177,7 @@ def _propose_direct(
 
     edits = []
     if external.is_new and namespace == external.namespace:
-        edits.append(Edit(Ref(NAMESPACE, "", namespace), {}, {}))
+        edits.append(Edit(Ref(NAMESPACE, "", namespace), annotations={}, spec={}))
     if port := live.port:
         about = Ref(names.SERVICE, namespace, service_targets[0].service.name)
         port_annotation = {f"{port.protocol}-ports": f"{port.number}:{service_targets[0].port}"}
@@ -259,7 +263,13 @@ def _propose_behind_proxy(
             return ProposedMove(host, edits)
         # Without this, pic would expose every route of the Gateway.
         edits.append(Edit(gateway, _annotations({"enabled": "false"})))
-        entry = GatewayEntry(str(gateway), "", GatewayTarget.GATEWAY, proxy_service, scheme)
+        entry = GatewayEntry(
+            gateway=str(gateway),
+            tunnel="",
+            target=GatewayTarget.GATEWAY,
+            service=proxy_service,
+            scheme=scheme,
+        )
         return ProposedMove(host, edits, entry)
     if not classes:
         raise CannotMoveError(f"pic knows no ingress class of the proxy at {proxy_service}")

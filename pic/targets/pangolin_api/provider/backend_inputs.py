@@ -93,7 +93,7 @@ def _decode_health(value: object) -> HealthCheck | None:
     status = integer(row.get("status"))
     path = text(row.get("path")) or "/"
     mode = text(row.get("mode")) or "http"
-    return HealthCheck(path, interval, port, mode=mode, status=status)
+    return HealthCheck(path=path, interval=interval, port=port, mode=mode, status=status)
 
 
 def normal(properties: Raw) -> list[dict[str, object]]:

@@ -87,7 +87,7 @@ def as_listed(link: SharedClient, number: ResourceId) -> Raw | None:
     if row is None or not naming.is_marker(row.nice_id):
         return None
     fields = {resource.HOST: row.host, "niceId": row.nice_id, "domainId": row.domain_id}
-    return resource.unfinished({**fields, SSO: row.sso, ENABLED: row.enabled}, {})
+    return resource.unfinished({**fields, SSO: row.sso, ENABLED: row.enabled}, before={})
 
 
 def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
@@ -108,7 +108,7 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
             return private_writing.create(client.reader, wanted), resource.outputs(properties)
         number = client.create(wanted)
     except UnfinishedError as error:
-        raise _partial_error(error, properties, {}, {}) from error
+        raise _partial_error(error, properties, before={}, written={}) from error
     return number, _outputs(client, number, properties)
 
 
@@ -177,7 +177,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
         to_write = _locks_to_write(wanted, live, state, properties)
         old_lock_ids.update({lock: live.locks.get(lock) for lock in to_write})
         asked = inputs.decode(resource.outputs(properties))
-        earlier_lag = lag.left(state, inputs.decode(state), asked, time.time())
+        earlier_lag = lag.left(state, before=inputs.decode(state), wanted=asked, now=time.time())
         sent = _without_opening(wanted, declared, live)
         sent = _with_unseen_block(sent, live, state, properties)
         return client.update(live, replace(sent, renewed=frozenset(old_lock_ids)), earlier_lag)
@@ -195,7 +195,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
             for lock, it in new_lock_ids.items()
             if lock in old_lock_ids and old_lock_ids[lock] != it
         }
-        raise _partial_error(error, properties, state, written) from error
+        raise _partial_error(error, properties, before=state, written=written) from error
     return {**_outputs(client, number, properties), **lag.outputs(proxy_lag, time.time())}
 
 
@@ -300,7 +300,14 @@ def _protect_unreadable(
     _check_is_same_resource(number, row.host, row.nice_id, state)
     fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
     targets = tuple(LiveTarget(target.id, {}) for target in row.targets)
-    live = Live(number, row.host, fields, targets, unread={"resource": why}, locks=row.lock_ids)
+    live = Live(
+        id=number,
+        host=row.host,
+        fields=fields,
+        targets=targets,
+        unread={"resource": why},
+        locks=row.lock_ids,
+    )
     return client.update(live, wanted)
 
 

@@ -121,7 +121,7 @@ class PangolinProvider(sdk.Provider):
             return unchanged
         if state and readback.unknown(live, asked):
             # What is unread must not enter the state as absent. The update says what is wrong.
-            unfinished = resource.unfinished(given or state, state)
+            unfinished = resource.unfinished(given or state, before=state)
             return sdk.ReadResponse(request.resource_id, wrapped(unfinished), request.inputs)
         found = resource.live_outputs(live, known)
         # No update undoes a shared policy, so the inputs go on saying what was declared.
