@@ -70,11 +70,10 @@ def wordless(answer: Answer) -> Answer:
     """Return the answer to a request with a secret, without words that may quote it."""
     if answer.body is None:
         return replace(answer, text="")
-    message = (
-        _LACKS_ACTION
-        if _lacks_action(answer)
-        else "pic does not show the answer, because it may contain a secret"
-    )
+    if _lacks_action(answer):
+        message = _LACKS_ACTION  # by this word, `data` still recognises a missing permission
+    else:
+        message = "pic does not show the answer, because it may contain a secret"
     return replace(answer, body={"message": message, "data": {}})
 
 
@@ -151,7 +150,7 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
         )
     if answer.status == 403:
         return _forbidden(message, action)
-    kind = _kind(answer.status)
+    kind = _failure_class(answer.status)
     remedy = _REMEDIES.get(kind, "")
     if answer.status in DOWN:
         remedy = f". Check that Pangolin runs, and check {wording.setting('pangolinUrl')}"
@@ -160,11 +159,11 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
         rejected = RejectedError(problem, kind=kind, retry_after=answer.retry_after)
         rejected.quote = message
         return rejected
-    error = {404: GoneError, 409: ConflictError}.get(answer.status, PangolinError)
-    return error(problem, kind=kind, retry_after=answer.retry_after)
+    error_class = {404: GoneError, 409: ConflictError}.get(answer.status, PangolinError)
+    return error_class(problem, kind=kind, retry_after=answer.retry_after)
 
 
-def _kind(status: int) -> FailureClass:
+def _failure_class(status: int) -> FailureClass:
     if status == 429:
         return FailureClass.RATE_LIMITED
     return FailureClass.TEMPORARY if status >= 500 else FailureClass.INVALID

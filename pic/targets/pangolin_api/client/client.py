@@ -145,7 +145,7 @@ class Client:
                 f"{wanted.host} is the host of Pangolin's API, which pic never publishes. Run pic"
                 " again once the API answers"
             )
-        wanted = _possible(wanted)
+        wanted = _sendable(wanted)
         is_listed = self.catalogue.may_have(wanted.host)
         self.catalogue.add(wanted.host)
         rows = self.reader.at(wanted.host) if is_listed else ()
@@ -195,7 +195,7 @@ class Client:
             UnfinishedError: The resource is not as wanted, but perhaps changed.
             PangolinError: Nothing was sent.
         """
-        wanted = _possible(wanted)
+        wanted = _sendable(wanted)
         if _is_udp(live.port) and live.flag(ENABLED) and not wanted.enabled:
             try:
                 self._lead_nowhere(live)
@@ -214,8 +214,10 @@ class Client:
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
         """
-        if _is_udp(port) and (live := self.reader.live(resource)):
-            self._lead_nowhere(live)
+        if _is_udp(port):
+            live = self.reader.live(resource)
+            if live:
+                self._lead_nowhere(live)
         try:
             self.reader.request("DELETE", self.reader.path(resource), "deleteResource")
         except GoneError:
@@ -242,7 +244,7 @@ class Client:
     def _create(self, wanted: Wanted) -> Live:
         path = f"{self.reader.org_path}/{self.reader.dialect.word}"
         try:
-            row = self.reader.request("PUT", path, "createResource", self._body(wanted))
+            row = self.reader.request("PUT", path, "createResource", self._create_body(wanted))
         except RejectedError as error:
             if "Raw resources are not allowed" not in error.quote:
                 raise
@@ -260,28 +262,36 @@ class Client:
             )
         return live
 
-    def _body(self, wanted: Wanted) -> Raw:
-        mode, port = wanted.port or ("http", None)
-        kind: Raw = {"mode": mode}
-        if "mode" not in self.reader.dialect.create:
-            kind = {"http": port is None, "protocol": "tcp" if port is None else mode}
-        domain = {"domainId": wanted.domain_id, "subdomain": wanted.subdomain}
-        return {"name": wanted.host, **(domain if port is None else {"proxyPort": port}), **kind}
+    def _create_body(self, wanted: Wanted) -> Raw:
+        body: dict[str, object] = {"name": wanted.host}
+        port = wanted.port
+        if port:
+            body["proxyPort"] = port.number
+        else:
+            body["domainId"] = wanted.domain_id
+            body["subdomain"] = wanted.subdomain
+        if "mode" in self.reader.dialect.create:
+            body["mode"] = port.protocol if port else "http"
+        else:
+            # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
+            body["http"] = port is None
+            body["protocol"] = port.protocol if port else "tcp"
+        return body
 
     def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> ResourceId:
         """Take over the resource of a host, if it is ours."""
         ours = [row for row in rows if naming.is_ours(row, wanted.nice_id)]
         _refuse_others([row for row in rows if row not in ours], wanted)
         # The one with our marker counts; otherwise the oldest.
-        first = min(ours, key=lambda row: (row.nice_id != wanted.nice_id, row.id))
-        live = self.reader.live(first.id, wanted)
+        chosen = min(ours, key=lambda row: (row.nice_id != wanted.nice_id, row.id))
+        live = self.reader.live(chosen.id, wanted)
         if live is None:
             raise PangolinError(f"the resource of {wanted.host} was deleted during this run")
         self._finish(live, wanted)
         for row in ours:
-            if row.id != first.id:
+            if row.id != chosen.id:
                 self.delete(row.id)
-        return first.id
+        return chosen.id
 
     def _finish_new(self, live: Live, wanted: Wanted) -> ResourceId:
         """Finish a resource that this call has made, unless another one was first.
@@ -329,7 +339,7 @@ def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
         )
 
 
-def _possible(wanted: Wanted) -> Wanted:
+def _sendable(wanted: Wanted) -> Wanted:
     """Return what can be sent of a resource, or refuse it."""
     problems = steps.problems(wanted)
     if problems:

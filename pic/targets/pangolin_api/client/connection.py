@@ -119,7 +119,9 @@ def api_key(environment: Mapping[str, str]) -> str:
         raise PangolinError(f"{place} is not set: create a key {where}", kind=FailureClass.AUTH)
     name, dot, secret = key.partition(".")
     # Pangolin answers a key without a dot with 500, which looks like a fault of the server.
-    if not (name and dot and secret) or not key.isascii() or not key.isprintable() or " " in key:
+    has_both_parts = bool(name and dot and secret)
+    is_one_ascii_word = key.isascii() and key.isprintable() and " " not in key
+    if not has_both_parts or not is_one_ascii_word:
         raise PangolinError(
             f"the key in {place} does not have the form <id>.<secret> of a Pangolin API key. Copy"
             f" the whole key, or create a new one {where}",
@@ -176,12 +178,12 @@ class Connection:
             answer = self._send(method, f"{path}{parameters}", body)
             if answer.status in DOWN:
                 problem = f"its proxy answers with {answer.status}. Check that Pangolin is running"
-                self._failed(method, f"no answer from {self.url} ({problem})")
+                self._count_failure(method, f"no answer from {self.url} ({problem})")
             else:
                 self._patience.answered()
             return answer
 
-    def _failed(self, method: str, problem: str) -> None:
+    def _count_failure(self, method: str, problem: str) -> None:
         # A create is sent once, so many fail in a short outage. The look that follows it counts.
         if method != "PUT":
             self._patience.failed(problem)
@@ -200,7 +202,7 @@ class Connection:
             response = http.send(self._pool, policy, request)
         except http.NoAnswerError as error:
             unanswered = self._unanswered(error)
-            self._failed(method, str(unanswered))
+            self._count_failure(method, str(unanswered))
             raise unanswered from error
         if location := response.redirect:
             raise invalid(
@@ -209,7 +211,8 @@ class Connection:
             )
         after = response.headers.get("Retry-After", "")
         retry_after = int(after) if after.isdecimal() else None
-        return Answer(response.status, *response.object_or_quote(), retry_after)
+        decoded, quote = response.object_or_quote()
+        return Answer(response.status, body=decoded, text=quote, retry_after=retry_after)
 
     def _unanswered(self, error: http.NoAnswerError) -> PangolinError:
         cause = error.root

@@ -41,24 +41,24 @@ def read(reader: Reader) -> Providers:
     if reader.dialect.update and not reader.dialect.org_providers:
         return _of_free_edition(reader)
     try:
-        own = _ids(reader.org_providers())
+        own = _ids_by_name(reader.org_providers())
     except NoRouteError:
         return _of_free_edition(reader)
     except RejectedError as error:
         if not (is_not_allowed(error) or isinstance(error, NotOfferedError)):
             raise
-        return Providers(_ids(reader.server_providers()), None)
+        return Providers(_ids_by_name(reader.server_providers()), None)
     # A root key can have the action on both kinds of server.
-    others = _ids(reader.server_providers()) if reader.has_root_key() else {}
+    others = _ids_by_name(reader.server_providers()) if reader.has_root_key() else {}
     return Providers(others | own, tuple(sorted(own)))
 
 
 def _of_free_edition(reader: Reader) -> Providers:
-    ids = _ids(reader.server_providers())
+    ids = _ids_by_name(reader.server_providers())
     return Providers(ids, tuple(sorted(ids)))
 
 
-def _ids(rows: Iterable[Raw]) -> dict[str, str]:
+def _ids_by_name(rows: Iterable[Raw]) -> dict[str, str]:
     ids: dict[str, str] = {}
     for row in rows:
         # An annotation cannot begin or end with a space.

@@ -51,11 +51,14 @@ def left(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
     # The clock of another machine may be ahead.
     access = min(MEMBERS, (integer(state.get(ACCESS_SETTLES)) or 0) - now)
     routes = min(ROUTES, (integer(state.get(ROUTES_SETTLE)) or 0) - now)
-    moves = set(before.targets) != set(wanted.targets)
-    return Lag(max(access, _closing(before, wanted)), max(routes, ROUTES if moves else 0.0))
+    changes_targets = set(before.targets) != set(wanted.targets)
+    new_routes = ROUTES if changes_targets else 0.0
+    return Lag(
+        access=max(access, _lag_of_tightening(before, wanted)), routes=max(routes, new_routes)
+    )
 
 
-def _closing(before: Wanted, wanted: Wanted) -> float:
+def _lag_of_tightening(before: Wanted, wanted: Wanted) -> float:
     # What closes is what would open on the way back.
     closed = {it.part for it in widenings(wanted.declared, before.declared)}
     if closed.intersection((*policy.MEMBERS, policy.Part.EMAILS)):

@@ -44,7 +44,8 @@ def compare(live: Live, wanted: Wanted) -> LockChange:
     have = frozenset(live.locks)
     asked = frozenset(name for name, stamp in wanted.locks.items() if stamp)
     coming = (asked - have) | (asked & wanted.renewed)
-    going = have & ((wanted.locks.keys() - asked) | coming)
+    unwanted = wanted.locks.keys() - asked
+    going = have & (unwanted | coming)
     return LockChange(have - going, going, coming)
 
 

@@ -46,7 +46,7 @@ class Refusals:
 
     def __init__(self) -> None:
         self._lock = Lock()
-        self._routes: dict[str, Answer | None] = {}
+        self._refusal_by_route: dict[str, Answer | None] = {}
         self._unanswered: PangolinError | None = None
 
     def answer(self, path: str, send: Callable[[], Answer]) -> Answer:
@@ -57,12 +57,12 @@ class Refusals:
             # The reading has failed. Otherwise each thread in turn would wait for its time-out.
             if self._unanswered:
                 raise self._unanswered
-            if route not in self._routes:
+            if route not in self._refusal_by_route:
                 try:
                     answer = send()
                 except PangolinError as error:
                     self._unanswered = error
                     raise
-                self._routes[route] = answer if answers.refuses_route(answer) else None
+                self._refusal_by_route[route] = answer if answers.refuses_route(answer) else None
                 return answer
-        return self._routes[route] or send()
+        return self._refusal_by_route[route] or send()

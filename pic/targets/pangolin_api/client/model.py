@@ -109,9 +109,14 @@ class Wanted(HostOrPort):
         """Who gets in by what it sets. Roles and users have their ids for names."""
         locks: dict[str, Any] = dict(self.locks)
         rules = None if self.rules is None else tuple(it.planned for it in sorted(self.rules))
-        lists = self.roles, self.users, self.emails
-        roles, users, emails = (None if it is None else _names(it) for it in lists)
-        access = Access(roles, users, emails, rules, private=self.private or None, **locks)
+        access = Access(
+            roles=None if self.roles is None else _names(self.roles),
+            users=None if self.users is None else _names(self.users),
+            emails=None if self.emails is None else _names(self.emails),
+            rules=rules,
+            private=self.private or None,
+            **locks,
+        )
         return declared(access, sso=self.sso, blocked=self.block, enabled=self.enabled)
 
 
@@ -190,7 +195,9 @@ class Live(HostOrPort):
     @property
     def rules_in_force(self) -> tuple[PangolinRule, ...]:
         """The rules that the proxy uses, in the order in which they count."""
-        rows = sorted((rule.priority, number, rule) for number, rule in self.rules if rule.enabled)
+        rows = sorted(
+            (rule.priority, rule_id, rule) for rule_id, rule in self.rules if rule.enabled
+        )
         return tuple(rule for _, _, rule in rows) if self.flag(RULED) else ()
 
 

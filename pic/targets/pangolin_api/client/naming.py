@@ -23,7 +23,8 @@ def prefix(stack: str, stack_id: str) -> str:
     equal.
     """
     name = re.sub(r"[^A-Za-z0-9]+", "-", stack)[:_LONGEST_STACK].strip("-") or "stack"
-    return f"{_MARK}{name}-{re.sub('[^A-Za-z0-9]', '', stack_id)[:8] or 'x'}-"
+    short_id = re.sub("[^A-Za-z0-9]", "", stack_id)[:8] or "x"
+    return f"{_MARK}{name}-{short_id}-"
 
 
 def stack_of(nice: str) -> str:

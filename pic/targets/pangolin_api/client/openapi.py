@@ -60,16 +60,15 @@ def read(document: object, url: str) -> Dialect:
     for word in WORDS:
         listing = part(paths, f"/org/{{orgId}}/{word}s", "get")
         if listing:
-            if all(part(row).get("name") != "pageSize" for row in _list(listing, "parameters")):
+            if not _has_parameter(listing, "pageSize"):
                 raise too_old(url, "its lists have no pages")
-            one = f"/{word}/{{resourceId}}"
-            match = part(_schema(paths, f"{one}/rule", "put"), "properties", "match")
+            resource_path = f"/{word}/{{resourceId}}"
             return Dialect(
                 word,
-                _body(paths, f"/org/{{orgId}}/{word}", "put"),
-                _body(paths, one, "post"),
-                _body(paths, f"{one}/target", "put"),
-                frozenset(map(str, _list(match, "enum"))),
+                _body_fields(paths, f"/org/{{orgId}}/{word}", "put"),
+                _body_fields(paths, resource_path, "post"),
+                _body_fields(paths, f"{resource_path}/target", "put"),
+                _choices(_schema(paths, f"{resource_path}/rule", "put"), "match"),
                 org_providers="/org/{orgId}/idp" in paths,
             )
     raise invalid(
@@ -92,7 +91,16 @@ def _list(holder: Raw, name: str) -> list[object]:
     return value if isinstance(value, list) else []
 
 
-def _body(paths: Raw, path: str, method: str) -> frozenset[str]:
+def _has_parameter(operation: Raw, name: str) -> bool:
+    return any(part(row).get("name") == name for row in _list(operation, "parameters"))
+
+
+def _choices(schema: Raw, name: str) -> frozenset[str]:
+    """Return the values that a schema allows for a field; empty if it does not list them."""
+    return frozenset(map(str, _list(part(schema, "properties", name), "enum")))
+
+
+def _body_fields(paths: Raw, path: str, method: str) -> frozenset[str]:
     return frozenset(_properties(_schema(paths, path, method)))
 
 
@@ -103,6 +111,6 @@ def _schema(paths: Raw, path: str, method: str) -> Raw:
 def _properties(schema: Raw) -> Iterator[str]:
     yield from part(schema, "properties")
     # A resource is one of several kinds, so its schema has alternatives.
-    for word in ("allOf", "anyOf", "oneOf"):
-        for alternative in _list(schema, word):
+    for keyword in ("allOf", "anyOf", "oneOf"):
+        for alternative in _list(schema, keyword):
             yield from _properties(part(alternative))

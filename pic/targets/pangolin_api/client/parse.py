@@ -105,7 +105,11 @@ def user(row: Raw) -> User:
 def listed(row: Raw) -> PublicResource:
     """Parse a row of the list of resources."""
     port = _port(row)
-    ids = {name: it for name, at in locks.ROUTES.items() if (it := integer(row.get(at.listed)))}
+    lock_ids: dict[str, int] = {}
+    for name, endpoint in locks.ROUTES.items():
+        lock_id = integer(row.get(endpoint.listed))
+        if lock_id:
+            lock_ids[name] = lock_id
     return PublicResource(
         id=ResourceId(number(row, "resourceId")),
         nice_id=text(row.get("niceId")),
@@ -114,8 +118,8 @@ def listed(row: Raw) -> PublicResource:
         enabled=flag(row, "enabled") is not False,
         sso=False if port else flag(row, "sso"),
         whitelist=False if port else flag(row, "whitelist"),
-        locks=frozenset(ids) if ids and not port else _NO_LOCKS,
-        lock_ids={} if port else ids,
+        locks=frozenset(lock_ids) if lock_ids and not port else _NO_LOCKS,
+        lock_ids={} if port else lock_ids,
         targets=tuple(
             _listed_target(mapping(target, "targets[]"))
             for target in sequence(row.get("targets"), "targets")
@@ -133,7 +137,9 @@ def listed(row: Raw) -> PublicResource:
 def _port(row: Raw) -> str:
     """Return the name of the port of a raw resource; empty for any other."""
     # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
-    kind = row.get("mode") or (flag(row, "http") is False and row.get("protocol"))
+    kind = row.get("mode")
+    if not kind and flag(row, "http") is False:
+        kind = row.get("protocol")
     if kind not in (TCP, UDP):
         return ""
     return Port(str(kind), integer(row.get("proxyPort")) or 0).name
@@ -161,12 +167,14 @@ def live(row: Raw) -> Live:
     switches = {name: flag(row, name) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
     headers = _headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
     port = _port(row)
-    fields = {**row, **switches, HEADERS: headers, **(_OF_PORT if port else {})}
+    fields = {**row, **switches, HEADERS: headers}
+    if port:
+        fields.update(_OF_PORT)
     if RESPONSE_HEADERS in row:
         fields[RESPONSE_HEADERS] = _headers(row[RESPONSE_HEADERS])
-    return Live(
-        ResourceId(number(row, "resourceId")), port or text(row.get("fullDomain")).lower(), fields
-    )
+    resource_id = ResourceId(number(row, "resourceId"))
+    host = port or text(row.get("fullDomain")).lower()
+    return Live(resource_id, host, fields)
 
 
 def target(row: Raw) -> LiveTarget:
@@ -181,8 +189,12 @@ def target(row: Raw) -> LiveTarget:
 
 def _headers(value: object) -> object:
     """Return a list of headers, or None; some answers have it as a text of JSON."""
+    if not value:
+        return None
+    if not isinstance(value, str):
+        return value
     try:
-        return (json.loads(value) if isinstance(value, str) and value else value) or None
+        return json.loads(value) or None
     except ValueError:
         # The error would quote the text, which may hold a credential.
         raise MalformedError("its headers are no JSON") from None

@@ -90,12 +90,12 @@ def whole(
         GoneError: Pangolin does not have it any more.
         PangolinError: Pangolin does not answer.
     """
-    host = reader.for_host(row)
+    host_reader = reader.for_host(row)
     try:
-        live = existing(host, row, asked)
+        live = existing(host_reader, row, asked)
     except RejectedError as error:
-        return error, read(host, row, members, EVERYTHING)
-    return live, read(host, row, members, EVERYTHING)
+        return error, read(host_reader, row, members, EVERYTHING)
+    return live, read(host_reader, row, members, EVERYTHING)
 
 
 def existing(reader: Reader, row: PublicResource, asked: Access) -> Live:
@@ -128,10 +128,10 @@ def read(
     try:
         live = reader.resource(row.id)
     except RejectedError as error:
-        policy = _failed(listed(row), dict.fromkeys((Part.BLOCKED, *LISTS), error))
+        policy = _with_unknown_parts(listed(row), dict.fromkeys((Part.BLOCKED, *LISTS), error))
     else:
         live = _with_lists(reader, reading.as_listed(live, [row]), parts)
-        policy = _of(reader, live, row, members, _switched_on(live, parts))
+        policy = _policy_of(reader, live, row, members, _switched_on(live, parts))
     return _with_links(reader, row.id, policy) if Part.LINKS in parts else policy
 
 
@@ -146,12 +146,12 @@ def completed(
 
     Rules and a whitelist that others have switched on take one more request each.
     """
-    done = {it for it in LISTS if getattr(have, it) is not None}
-    live = _with_lists(reader, reading.as_listed(live, [row]), {*PROTECTION} - done)
-    return _of(reader, live, row, members, done.union(PROTECTION))
+    already_read = {it for it in LISTS if getattr(have, it) is not None}
+    live = _with_lists(reader, reading.as_listed(live, [row]), {*PROTECTION} - already_read)
+    return _policy_of(reader, live, row, members, already_read.union(PROTECTION))
 
 
-def _of(
+def _policy_of(
     reader: Reader,
     live: Live,
     row: PublicResource,
@@ -160,13 +160,15 @@ def _of(
 ) -> AccessPolicy:
     if row.port:
         return listed(row)
-    if (shared := live.policy) is not None:
-        live = _shared(reader, live)
+    shared_policy_id = live.policy
+    if shared_policy_id is not None:
+        live = _with_shared_policy(reader, live)
         asked = LISTS
     # A list whose switch is off lets nobody in, and keeps nobody out.
-    is_off = {it for it in LISTS if not live.flag(_SWITCHES[it])}
-    known = ({*asked} & {*LISTS} | (is_off - {*MEMBERS})) - live.unread.keys()
-    found = access.of(live, _asking(known), members)
+    switched_off = {it for it in LISTS if not live.flag(_SWITCHES[it])}
+    asked_lists = set(asked).intersection(LISTS)
+    known = (asked_lists | switched_off.difference(MEMBERS)) - live.unread.keys()
+    found = access.of(live, _asking_for(known), members)
     policy = replace(
         listed(row),
         blocked=bool(live.flag(BLOCK)),
@@ -175,17 +177,19 @@ def _of(
         roles=found.roles or (),
         users=found.users or (),
         emails=(found.emails or ()) if live.flag(WHITELIST) else None,
-        shared=shared or 0,
+        shared=shared_policy_id or 0,
     )
-    sure = {*known, *[Part.BLOCKED] * (live.flag(BLOCK) is not None)}
-    policy = replace(policy, remembered=policy.remembered - sure)
+    read_parts = set(known)
+    if live.flag(BLOCK) is not None:
+        read_parts.add(Part.BLOCKED)
+    policy = replace(policy, remembered=policy.remembered - read_parts)
     errors = {Part(name): error for name, error in live.unread.items()}
     if live.hides_users:
         errors[Part.USERS] = live.hides_users
-    return _failed(policy, errors)
+    return _with_unknown_parts(policy, errors)
 
 
-def _failed(policy: AccessPolicy, errors: Mapping[Part, PangolinError]) -> AccessPolicy:
+def _with_unknown_parts(policy: AccessPolicy, errors: Mapping[Part, PangolinError]) -> AccessPolicy:
     if not errors:
         return policy
     unlistable = policy.unlistable.union(part for part in errors if is_not_allowed(errors[part]))
@@ -193,13 +197,13 @@ def _failed(policy: AccessPolicy, errors: Mapping[Part, PangolinError]) -> Acces
     return replace(failing, unlistable=unlistable)
 
 
-def _asking(parts: Collection[Part]) -> Access:
+def _asking_for(parts: Collection[Part]) -> Access:
     named: dict[str, Any] = {part.value: () for part in LISTS if part in parts}
     return Access(**named)
 
 
 def _with_lists(reader: Reader, live: Live, parts: Collection[Part]) -> Live:
-    return reader.with_access(live, _asking(_switched_on(live, parts)))
+    return reader.with_access(live, _asking_for(_switched_on(live, parts)))
 
 
 def _switched_on(live: Live, parts: Collection[Part]) -> list[Part]:
@@ -218,17 +222,17 @@ def _of_private(reader: Reader, row: PublicResource, members: Members | None) ->
     try:
         clients = private.clients(reader, row.id)
     except RejectedError as error:
-        return _failed(policy, {Part.CLIENTS: error})
+        return _with_unknown_parts(policy, {Part.CLIENTS: error})
     return policy.taking(AccessPolicy(clients=clients), [Part.CLIENTS])
 
 
-def _shared(reader: Reader, live: Live) -> Live:
+def _with_shared_policy(reader: Reader, live: Live) -> Live:
     """Return the resource as if all that its shared policy has were its own."""
     path = f"{reader.path(live.id)}/policies"
     live = replace(live, fields={**live.fields, POLICY: None, INLINE: None})
     why: PangolinError
     try:
-        return _joined(reader, live, reader.get(path, POLICY_ACTION))
+        return _merged_with_shared(reader, live, reader.get(path, POLICY_ACTION))
     except MalformedError as error:
         why = answers.broken(f"GET {path}", str(error))
     except (RejectedError, NoRouteError) as error:
@@ -236,17 +240,24 @@ def _shared(reader: Reader, live: Live) -> Live:
     return replace(live, unread=dict.fromkeys(LISTS, why))
 
 
-def _joined(reader: Reader, live: Live, policies: Raw) -> Live:
-    shared, inline = (mapping(policies.get(it), it) for it in ("sharedPolicy", "defaultPolicy"))
-    rules = _rows(shared, "rules", parse.rule)
+def _merged_with_shared(reader: Reader, live: Live, policies: Raw) -> Live:
+    shared = mapping(policies.get("sharedPolicy"), "sharedPolicy")
+    inline = mapping(policies.get("defaultPolicy"), "defaultPolicy")
+    shared_rules = _rows(shared, "rules", parse.rule)
     is_ruled = parse.flag(shared, RULED)
     own = _with_lists(reader, replace(live, fields={**live.fields, RULED: is_ruled}), LISTS)
-    last = max((rule.priority for _, rule in own.rules), default=0)
+    last_priority = max((rule.priority for _, rule in own.rules), default=0)
     # An address on the whitelist of the resource's own policy passes too.
-    emails = [it for one in (shared, inline) for it in _rows(one, "emailWhiteList", parse.email)]
+    emails = _rows(shared, "emailWhiteList", parse.email)
+    emails += _rows(inline, "emailWhiteList", parse.email)
+    # The resource's own rules come first.
+    rules_after_own = [
+        (rule_id, replace(rule, priority=last_priority + rule.priority))
+        for rule_id, rule in shared_rules
+    ]
     return replace(
         own,
-        rules=(*own.rules, *((at, replace(it, priority=last + it.priority)) for at, it in rules)),
+        rules=(*own.rules, *rules_after_own),
         roles=own.roles.union(it.id for it in _rows(shared, "roles", parse.role)),
         users=own.users.union(it.id for it in _rows(shared, "users", parse.user)),
         emails=own.emails.union(emails),
@@ -263,16 +274,19 @@ def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPo
     Pangolin lists those of all resources even if it is asked for one, and with a wrong total.
     """
     path = f"{reader.org_path}/access-tokens?limit={PAGE}&offset="
-    owners: list[object] = []
+    linked_resources: list[object] = []
     try:
         for offset in range(0, _MOST_LINKS, PAGE):
-            owners += reader.rows(f"{path}{offset}", "accessTokens", "listAccessTokens", _owner)
-            if len(owners) < offset + PAGE:
-                return policy.taking(AccessPolicy(links=owners.count(resource)), [Part.LINKS])
+            linked_resources += reader.rows(
+                f"{path}{offset}", "accessTokens", "listAccessTokens", _resource_of_link
+            )
+            if len(linked_resources) < offset + PAGE:
+                links = linked_resources.count(resource)
+                return policy.taking(AccessPolicy(links=links), [Part.LINKS])
     except (RejectedError, NoRouteError) as error:
-        return _failed(policy, {Part.LINKS: error})
+        return _with_unknown_parts(policy, {Part.LINKS: error})
     return policy.failing({Part.LINKS: f"the organisation has {_MOST_LINKS} or more"})
 
 
-def _owner(link: Raw) -> int:
+def _resource_of_link(link: Raw) -> int:
     return parse.number(link, "resourceId")

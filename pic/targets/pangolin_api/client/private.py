@@ -85,13 +85,13 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
         blocked=not is_on and name.endswith((BLOCKED, BLOCKED_AND_DISABLED)),
         scheme=text(row.get("scheme")),
     )
-    names = {key: row.get(key) for key in ("niceId", "domainId", "subdomain")}
-    return listed, _as_live(listed, names)
+    extra_fields = {key: row.get(key) for key in ("niceId", "domainId", "subdomain")}
+    return listed, _as_live(listed, extra_fields)
 
 
-def _as_live(listed: PublicResource, names: Raw) -> Live:
+def _as_live(listed: PublicResource, extra_fields: Raw) -> Live:
     fields = {
-        **names,
+        **extra_fields,
         "name": listed.name,
         SSO: True,
         WHITELIST: False,
@@ -108,10 +108,10 @@ def _as_live(listed: PublicResource, names: Raw) -> Live:
 
 def _sites(row: Raw) -> tuple[ListedSite, ...]:
     ids = [integer(it) or 0 for it in sequence(row.get("siteIds"), "siteIds")]
-    names, onlines = (
-        dict(zip(map(str, ids), sequence(row.get(key), key), strict=False))
-        for key in ("siteNiceIds", "siteOnlines")
-    )
+    keys = [str(site_id) for site_id in ids]
+    names = dict(zip(keys, sequence(row.get("siteNiceIds"), "siteNiceIds"), strict=False))
+    onlines = dict(zip(keys, sequence(row.get("siteOnlines"), "siteOnlines"), strict=False))
     return tuple(
-        ListedSite(it, text(names.get(str(it))), parse.flag(onlines, str(it))) for it in ids
+        ListedSite(site_id, text(names.get(key)), parse.flag(onlines, key))
+        for site_id, key in zip(ids, keys, strict=True)
     )

@@ -37,7 +37,7 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
         PangolinError: The host is not published.
     """
     # Unlike an update, a new resource cannot do without a backend.
-    body = _present({**_body(wanted), **_backend(wanted)})
+    body = _without_nulls({**_body(wanted), **_backend_fields(wanted)})
     # Pangolin accepts a host and a niceId twice.
     rows = [row for row in private.resources(reader) if row.host == wanted.host]
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
@@ -47,24 +47,26 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
             f" {wording.command('diff')} to see what to do",
             kind=FailureClass.INVALID,
         )
-    number = min(rows, key=lambda row: row.id.number).id if rows else _create(reader, body)
+    oldest = min(rows, key=lambda row: row.id.number, default=None)
+    resource_id = _create(reader, body) if oldest is None else oldest.id
     try:
-        update(reader, _live(reader, number, wanted), wanted)
+        update(reader, _live(reader, resource_id, wanted), wanted)
     except UnfinishedError:
         raise
     except PangolinError as error:
-        raise UnfinishedError(number, error) from error
+        raise UnfinishedError(resource_id, error) from error
     for row in rows:
-        if row.id != number:
+        if row.id != resource_id:
             delete(reader, row.id)
-    return number
+    return resource_id
 
 
 def _create(reader: Reader, body: Raw) -> ResourceId:
     path = f"{reader.org_path}/site-resource"
     # With TLS, it would answer no one until Pangolin has a certificate. The tunnel encrypts.
     new = {"roleIds": [], "userIds": [], "clientIds": [], "ssl": False, **body}
-    if not new.pop(ENABLED):
+    is_enabled = new.pop(ENABLED)
+    if not is_enabled:
         new["destination"] = _NOWHERE
     try:
         row = reader.request("PUT", path, private.CREATE, new)
@@ -95,12 +97,12 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
         GoneError: Pangolin does not have it.
         UnfinishedError: It is not as wanted, but perhaps changed.
     """
-    if not any(_gaps(live, wanted)):
+    if not any(_differences(live, wanted)):
         return
     try:
         for body in (*_narrowing(live, wanted), _body(wanted)):
             reader.request("POST", private.path(live.id), private.UPDATE, body)
-        gaps = ", ".join(_gaps(_live(reader, live.id, wanted), wanted))
+        gaps = ", ".join(_differences(_live(reader, live.id, wanted), wanted))
     except PangolinError as error:
         problem = _explained(error)
     else:
@@ -127,19 +129,19 @@ def _explained(error: PangolinError) -> PangolinError:
 def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
     """Yield the request that takes away the members who go, if there are any."""
     parts = (("roleIds", live.roles, wanted.roles), ("userIds", live.users, wanted.users))
-    left = {
+    staying = {
         name: [it for it in have if it in asked]
         for name, have, asked in parts
         if asked is not None and not have <= asked
     }
-    if left:
+    if staying:
         # Pangolin fails an update that has nothing but members.
-        yield {"niceId": wanted.nice_id, **left}
+        yield {"niceId": wanted.nice_id, **staying}
 
 
 def close(reader: Reader, number: ResourceId, wanted: Wanted) -> None:
     """Try to switch a resource off by itself, if it should be: the rest may be what fails."""
-    switch = _switch(wanted)
+    switch = _switch_fields(wanted)
     if not switch[ENABLED]:
         with contextlib.suppress(PangolinError):
             reader.request("POST", private.path(number), private.UPDATE, switch)
@@ -169,30 +171,31 @@ def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
     return live
 
 
-def _switch(wanted: Wanted) -> Raw:
-    blocked = private.BLOCKED if wanted.enabled else private.BLOCKED_AND_DISABLED
-    name = wanted.host + blocked * wanted.block
+def _switch_fields(wanted: Wanted) -> Raw:
+    name = wanted.host
+    if wanted.block:
+        name += private.BLOCKED if wanted.enabled else private.BLOCKED_AND_DISABLED
     return {"name": name, ENABLED: wanted.enabled and not wanted.block}
 
 
 def _body(wanted: Wanted) -> Raw:
     body = {
-        **_switch(wanted),
+        **_switch_fields(wanted),
         "niceId": wanted.nice_id,
         "roleIds": None if wanted.roles is None else sorted(wanted.roles),
         "userIds": None if wanted.users is None else sorted(wanted.users),
         # A held host whose site was deleted has no backend, and may still be closed.
-        **(_backend(wanted) if wanted.targets else {}),
+        **(_backend_fields(wanted) if wanted.targets else {}),
     }
-    return _present(body)
+    return _without_nulls(body)
 
 
-def _present(body: Raw) -> Raw:
+def _without_nulls(body: Raw) -> Raw:
     # Pangolin refuses null in a create, such as for the subdomain of a host at a base domain.
     return {name: value for name, value in body.items() if value is not None}
 
 
-def _backend(wanted: Wanted) -> Raw:
+def _backend_fields(wanted: Wanted) -> Raw:
     backends = {(it.ip, it.port, it.method) for it in wanted.targets}
     if len(backends) != 1 or any(it.path for it in wanted.targets):
         raise invalid(f"{wanted.host} is private, so it must have exactly one backend and no paths")
@@ -209,7 +212,7 @@ def _backend(wanted: Wanted) -> Raw:
     }
 
 
-def _gaps(live: Live, wanted: Wanted) -> Iterator[str]:
+def _differences(live: Live, wanted: Wanted) -> Iterator[str]:
     backends = {
         (integer(it.get("siteId")), text(it.get("ip")), integer(it.get("port")), it.get("method"))
         for it in (target.fields for target in live.targets)

@@ -49,7 +49,9 @@ def unknown(live: Live, wanted: Asked) -> str:
     for part, error in live.unread.items():
         return f"pic cannot read its {part}: {error}"
     # The switch of the rules is null on 1.19 while it is off. To send it once more does no harm.
-    needed = [SSO, BLOCK, *[WHITELIST] * (wanted.emails is not None)]
+    needed = [SSO, BLOCK]
+    if wanted.emails is not None:
+        needed.append(WHITELIST)
     silent = [name for name in needed if live.flag(name) is None]
     if not silent:
         return ""
@@ -91,38 +93,39 @@ def gaps(
         ended: The ids that locks had before they were replaced or removed.
         is_final: Whether all was sent. Before that, only what opens is a difference.
     """
-    found = [*_switch(live, BLOCK, wanted.block, opens=wanted.block)]
-    found += _switch(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
-    access = [*_login(live, wanted, is_final=is_final), *_members(live, wanted)]
-    access += _locks(live, wanted, ended or {})
-    access += _rules(live, wanted, is_final=is_final)
+    switches = [*_switch_gaps(live, BLOCK, wanted.block, opens=wanted.block)]
+    switches += _switch_gaps(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
+    access = [*_login_gaps(live, wanted, is_final=is_final), *_member_gaps(live, wanted)]
+    access += _lock_gaps(live, wanted, ended or {})
+    access += _rule_gaps(live, wanted, is_final=is_final)
     if wanted.block and live.flag(BLOCK):
         access = [Mismatch(gap.text, opens=False) for gap in access]
-    return [gap for gap in (*found, *access) if gap.opens or is_final]
+    return [gap for gap in (*switches, *access) if gap.opens or is_final]
 
 
-def _switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
+def _switch_gaps(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
     value = live.flag(name)
     if name in live.fields and value is not wanted:
         state = {True: "on", False: "off", None: "unknown"}[value]
         yield Mismatch(f"{_NOUNS[name]} is {state}", opens)
 
 
-def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
+def _login_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
     # Each kind of login is one more way in, so one too many opens, as none at all does.
-    lacks = wanted.declared.has_login and not live.in_force.has_login
-    yield from _switch(
-        live, SSO, wanted.sso, opens=lacks if wanted.sso else wanted.declared.has_login
-    )
+    lacks_login = wanted.declared.has_login and not live.in_force.has_login
+    sso_opens = lacks_login if wanted.sso else wanted.declared.has_login
+    yield from _switch_gaps(live, SSO, wanted.sso, opens=sso_opens)
     if wanted.emails is None:
         return
-    yield from _switch(live, WHITELIST, bool(wanted.emails), opens=lacks and bool(wanted.emails))
+    yield from _switch_gaps(
+        live, WHITELIST, bool(wanted.emails), opens=lacks_login and bool(wanted.emails)
+    )
     # While its emails are replaced, a whitelist that begins is behind a block.
     if live.flag(WHITELIST) is not False and (is_final or not live.flag(BLOCK)):
-        yield from _listed("email", live.emails, wanted.emails, opens=wanted.declared.has_login)
+        yield from _list_gaps("email", live.emails, wanted.emails, opens=wanted.declared.has_login)
 
 
-def _locks(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Mismatch]:
+def _lock_gaps(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Mismatch]:
     for name, stamp in sorted(wanted.locks.items()):
         if name not in live.locks:
             if stamp:
@@ -133,36 +136,40 @@ def _locks(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Mis
             )
 
 
-def _members(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
+def _member_gaps(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
     if wanted.roles is not None:
-        yield from _listed("role", live.roles, wanted.roles, opens=wanted.sso)
+        yield from _list_gaps("role", live.roles, wanted.roles, opens=wanted.sso)
     if wanted.users is not None:
         users = live.users | wanted.users if live.hides_users else live.users
-        for gap in _listed("user", users, wanted.users, opens=wanted.sso):
-            is_old = gap.opens and live.has_inline_policy
-            yield Mismatch(f"{gap.text} ({_OLD_GRANTS})", opens=True) if is_old else gap
+        for gap in _list_gaps("user", users, wanted.users, opens=wanted.sso):
+            if gap.opens and live.has_inline_policy:
+                yield Mismatch(f"{gap.text} ({_OLD_GRANTS})", opens=True)
+            else:
+                yield gap
 
 
-def _listed(
+def _list_gaps(
     noun: str, live: frozenset[object], wanted: frozenset[object], *, opens: bool
 ) -> Iterator[Mismatch]:
-    if more := live - wanted:
-        yield Mismatch(f"{noun} {_some(more)} is still there", opens)
+    if surplus := live - wanted:
+        yield Mismatch(f"{noun} {_first_few(surplus)} is still there", opens)
     if missing := wanted - live:
-        yield Mismatch(f"{noun} {_some(missing)} is missing", opens=False)
+        yield Mismatch(f"{noun} {_first_few(missing)} is missing", opens=False)
 
 
-def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
+def _rule_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
     if wanted.rules is None:
         return
     used = {_line(rule): rule.action for rule in live.rules_in_force}
     asked = {_line(rule): rule.action for rule in sorted(wanted.rules)}
     # Of a PASS, only its place says whether it opens, and that is settled at the end.
     passes = ("PASS",) if is_final else ()
-    for line in (line for line in asked if line not in used):
-        yield Mismatch(f"rule {line} is not in force", asked[line] in ("DROP", *passes))
-    for line in (line for line in used if line not in asked):
-        yield Mismatch(f"rule {line} is still in force", used[line] in ("ACCEPT", *passes))
+    for line, action in asked.items():
+        if line not in used:
+            yield Mismatch(f"rule {line} is not in force", opens=action in ("DROP", *passes))
+    for line, action in used.items():
+        if line not in asked:
+            yield Mismatch(f"rule {line} is still in force", opens=action in ("ACCEPT", *passes))
     if used == asked and list(used) != list(asked):
         yield Mismatch("the rules are in another order", opens=is_final)
 
@@ -171,7 +178,7 @@ def _line(rule: PangolinRule) -> str:
     return f"{rule.action} {rule.match} {rule.planned.value}"
 
 
-def _some(values: frozenset[object]) -> str:
+def _first_few(values: frozenset[object]) -> str:
     shown = sorted(map(str, values))
     rest = f" and {len(shown) - _MOST_SHOWN} more" if len(shown) > _MOST_SHOWN else ""
     return f"{', '.join(shown[:_MOST_SHOWN])}{rest}"

@@ -68,9 +68,11 @@ def live_of(row: Raw, request: str) -> Live:
 def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
     """Return a resource with the login that the list shows, which is the one of the proxy."""
     row = next((row for row in rows if row.id == live.id), None)
-    listed = {SSO: row.sso, WHITELIST: row.whitelist} if row else {}
+    if row is None:
+        return live
+    listed = {SSO: row.sso, WHITELIST: row.whitelist}
     known = {name: value for name, value in listed.items() if value is not None}
-    return replace(live, fields={**live.fields, **known}, locks=row.lock_ids if row else live.locks)
+    return replace(live, fields={**live.fields, **known}, locks=row.lock_ids)
 
 
 def _by_number(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
@@ -105,8 +107,15 @@ class Reader:
     def for_host(self, row: PublicResource) -> "ResourceReader":
         """Return a reader for one look at a resource of the list."""
         own = Memo() if self.kept is None else self.kept.setdefault(row.id, Memo())
-        shared = self.org_lists, self.refusals
-        return ResourceReader(self.connection, self.dialect, self.org, *shared, row=row, own=own)
+        return ResourceReader(
+            connection=self.connection,
+            dialect=self.dialect,
+            org=self.org,
+            org_lists=self.org_lists,
+            refusals=self.refusals,
+            row=row,
+            own=own,
+        )
 
     def request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
         """Send a request and return its data.
@@ -255,16 +264,18 @@ class Reader:
         return live
 
     def _with_rules(self, live: Live, path: str) -> Live:
-        single = partial(
+        read_own_route = partial(
             self.pages, f"{path}/rules", "rules", "listResourceRules", parse.rule, _by_offset
         )
-        rows = self._access_list(live, single, "rules", parse.rule)
+        rows = self._access_list(live, read_own_route, "rules", parse.rule)
         # Only the single list comes in the order of the priorities.
         return replace(live, rules=tuple(sorted(rows, key=lambda row: row[1].priority)))
 
     def _with_roles(self, live: Live, path: str) -> Live:
-        single = partial(self.rows, f"{path}/roles", "roles", "listResourceRoles", parse.role)
-        roles = self._access_list(live, single, "roles", parse.role)
+        read_own_route = partial(
+            self.rows, f"{path}/roles", "roles", "listResourceRoles", parse.role
+        )
+        roles = self._access_list(live, read_own_route, "roles", parse.role)
         return replace(live, roles=frozenset(role.id for role in roles if not role.admin))
 
     def _with_users(self, live: Live, path: str) -> Live:
@@ -276,7 +287,7 @@ class Reader:
         hidden = None
         if live.has_inline_policy:
             try:
-                users += self._of_policy(live, "users", parse.user)
+                users += self._from_inline_policy(live, "users", parse.user)
             except (RejectedError, NoRouteError) as error:
                 # Keys that were made for an earlier pic lack the action.
                 hidden = error
@@ -284,29 +295,33 @@ class Reader:
 
     def _with_emails(self, live: Live, path: str) -> Live:
         action = "getResourceWhitelist"
-        single = partial(self.rows, f"{path}/whitelist", "whitelist", action, parse.email)
-        emails = self._access_list(live, single, "emailWhiteList", parse.email)
+        read_own_route = partial(self.rows, f"{path}/whitelist", "whitelist", action, parse.email)
+        emails = self._access_list(live, read_own_route, "emailWhiteList", parse.email)
         return replace(live, emails=frozenset(emails))
 
     def _access_list(
-        self, live: Live, single: Callable[[], Sequence[Row]], name: str, make: Callable[[Raw], Row]
+        self,
+        live: Live,
+        read_own_route: Callable[[], Sequence[Row]],
+        name: str,
+        make: Callable[[Raw], Row],
     ) -> Sequence[Row]:
         """Read a list by its own route, or from the inline policy if the key may only do that.
 
         For rules, roles and the whitelist, Pangolin answers both from the same table.
         """
         try:
-            return single()
+            return read_own_route()
         except RejectedError as error:
             if error.kind is FailureClass.AUTH and live.has_inline_policy:
                 with suppress(RejectedError, NoRouteError):
-                    return self._of_policy(live, name, make)
+                    return self._from_inline_policy(live, name, make)
             raise
 
-    def _of_policy(self, live: Live, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+    def _from_inline_policy(self, live: Live, name: str, make: Callable[[Raw], Row]) -> list[Row]:
         path = f"{self.path(live.id)}/policies"
         policy = self.get(path, POLICY_ACTION).get("defaultPolicy")
-        return self._rows(policy if isinstance(policy, dict) else {}, name, path, make)[0]
+        return self._parse_rows(policy if isinstance(policy, dict) else {}, name, path, make)[0]
 
     def _members(self, name: str, action: str, make: Callable[[Raw], Row]) -> tuple[Row, ...]:
         """List roles or users. Before 1.18 they page by offset, and refuse the other form.
@@ -331,29 +346,35 @@ class Reader:
     ) -> tuple[Row, ...]:
         """Return a whole list that has pages; `name` is its field in the answer."""
 
-        def whole() -> tuple[Row, ...]:
-            for _ in range(_ATTEMPTS):
-                rows: list[Row] = []
-                page = 0
-                total = 1
-                while len(rows) < total:
-                    answer = self._ask(path, paging(page, len(rows)))
-                    data = answers.data(answer, f"GET {path}", action)
-                    more, total = self._rows(data, name, path, make)
-                    if not more:
-                        break
-                    rows += more
-                    page += 1
-                # Rows are sorted by a name that need not be unique, so a row can be on two pages.
-                distinct = len(set(map(repr, rows)))
-                if len(rows) == distinct == total:
-                    return tuple(rows)
-            raise PangolinError(
-                f"GET {path} returned {distinct} of {total} rows, because the list changed while"
-                " pic was reading it. Run pic again"
-            )
+        def read() -> tuple[Row, ...]:
+            return self._read_pages(path, name, action, make, paging)
 
-        return self._result(path, whole)
+        return self._result(path, read)
+
+    def _read_pages(
+        self, path: str, name: str, action: str, make: Callable[[Raw], Row], paging: Paging
+    ) -> tuple[Row, ...]:
+        """Read all pages of a list, and start over if the rows do not add up to its total."""
+        for _ in range(_ATTEMPTS):
+            rows: list[Row] = []
+            page = 0
+            total = 1
+            while len(rows) < total:
+                answer = self._ask(path, paging(page, len(rows)))
+                data = answers.data(answer, f"GET {path}", action)
+                more, total = self._parse_rows(data, name, path, make)
+                if not more:
+                    break
+                rows += more
+                page += 1
+            # Rows are sorted by a name that need not be unique, so a row can be on two pages.
+            distinct = len(set(map(repr, rows)))
+            if len(rows) == distinct == total:
+                return tuple(rows)
+        raise PangolinError(
+            f"GET {path} returned {distinct} of {total} rows, because the list changed while"
+            " pic was reading it. Run pic again"
+        )
 
     def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
         """Read a path. A `ResourceReader` answers from memory here."""
@@ -362,7 +383,7 @@ class Reader:
     def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
         return self.connection.send("GET", path, query=query)
 
-    def _rows(
+    def _parse_rows(
         self, data: Raw, name: str, path: str, make: Callable[[Raw], Row]
     ) -> tuple[list[Row], int]:
         if not isinstance(data.get(name), list):
@@ -376,7 +397,7 @@ class Reader:
 
     def rows(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
         """Return a list that comes in one answer."""
-        return self._rows(self.get(path, action), name, path, make)[0]
+        return self._parse_rows(self.get(path, action), name, path, make)[0]
 
 
 @frozen
@@ -396,13 +417,17 @@ class ResourceReader(Reader):
         return (self.row,) if self.row.host == host else ()
 
     def _access_list(
-        self, live: Live, single: Callable[[], Sequence[Row]], name: str, make: Callable[[Raw], Row]
+        self,
+        live: Live,
+        read_own_route: Callable[[], Sequence[Row]],
+        name: str,
+        make: Callable[[Raw], Row],
     ) -> Sequence[Row]:
         """Prefer the inline policy, whose one answer has all lists."""
         if live.has_inline_policy:
             with suppress(RejectedError, NoRouteError):
-                return self._of_policy(live, name, make)
-        return single()
+                return self._from_inline_policy(live, name, make)
+        return read_own_route()
 
     def _result(self, path: str, read: Callable[[], Row], /) -> Row:
         memo = self.org_lists if path.startswith(self.org_path) else self.own

@@ -43,10 +43,10 @@ class Removals:
                 self._waiting[resource] = look
         finally:
             # Whoever is the last one looks for all, also if its own delete has failed.
-            self._look(self._due())
+            self._look(self._finish_sending())
         look.result()
 
-    def _due(self) -> Looks:
+    def _finish_sending(self) -> Looks:
         """Return the removals that are to be looked at now."""
         with self._lock:
             self._sending -= 1
@@ -59,23 +59,26 @@ class Removals:
     def _look(self, due: Looks) -> None:
         """Look which resources are left, and tell all that wait for it."""
         try:
-            left = self._left(due)
+            left = self._still_existing(due)
         except PangolinError as error:
             for look in due.values():
                 look.set_exception(error)
             return
         for resource, look in due.items():
             if resource in left:
-                message = (
-                    f"Pangolin still has resource {resource}, although it accepted the request to"
-                    " delete it. Run pic again"
-                )
-                look.set_exception(PangolinError(message))
+                look.set_exception(_still_there(resource))
             else:
                 look.set_result(None)
 
-    def _left(self, due: Looks) -> set[ResourceId]:
+    def _still_existing(self, due: Looks) -> set[ResourceId]:
         reader = self._client.reader
         if len(due) <= _FEW:
             return {resource for resource in due if reader.exists(resource)}
         return {row.id for row in reader.resources()}
+
+
+def _still_there(resource: ResourceId) -> PangolinError:
+    return PangolinError(
+        f"Pangolin still has resource {resource}, although it accepted the request to"
+        " delete it. Run pic again"
+    )

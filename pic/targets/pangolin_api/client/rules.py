@@ -56,7 +56,9 @@ def check(rules: Sequence[PangolinRule], matches: frozenset[str]) -> None:
     Raises:
         PangolinError: It does not have one of them.
     """
-    unknown = sorted({rule.match for rule in rules} - matches) if matches else []
+    if not matches:
+        return
+    unknown = sorted({rule.match for rule in rules} - matches)
     if unknown:
         raise invalid(
             f"this Pangolin does not support rules by {', '.join(unknown).lower()}. Update"
@@ -92,72 +94,89 @@ class RuleChange:
         self._is_ruled = is_ruled
         self._logins = logins
         # Rules that are left over have no effect yet, and must not get one.
-        usable = live if is_ruled else [it for it in live if it[1].action != _ACCEPT]
+        usable = live
+        if not is_ruled:
+            usable = [(rule_id, rule) for rule_id, rule in live if rule.action != _ACCEPT]
         self._kept, rules = _aligned(usable, wanted)
-        self._set(live, rules)
-        if is_ruled and self._is_mixed:
-            self._kept = {at: it for at, it in self._kept.items() if it.action != _ACCEPT}
-            self._set(live, rules)
+        self._find_gone_and_new(live, rules)
+        if is_ruled and self._has_two_way_pass:
+            self._kept = {
+                rule_id: rule for rule_id, rule in self._kept.items() if rule.action != _ACCEPT
+            }
+            self._find_gone_and_new(live, rules)
 
-    def _set(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
-        kept = {rule.priority for rule in self._kept.values()}
-        self._gone = [it for it in live if it[0] not in self._kept]
-        self._new = [rule for rule in rules if rule.priority not in kept]
+    def _find_gone_and_new(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
+        kept_priorities = {rule.priority for rule in self._kept.values()}
+        self._gone = [(rule_id, rule) for rule_id, rule in live if rule_id not in self._kept]
+        self._new = [rule for rule in rules if rule.priority not in kept_priorities]
 
     @property
     def closing(self) -> tuple[RuleBatch, ...]:
         """What happens before the targets change, in this order."""
         if not self._is_ruled:
-            gone = tuple(number for number, _ in self._gone)
-            return (RuleBatch(old=gone), RuleBatch(self._of(_DROP, _PASS)))
-        passing = RuleBatch(self._early, tuple(number for number, _ in self._leaving))
-        return (RuleBatch(old=self._ids(_ACCEPT)), passing, RuleBatch(self._of(_DROP)))
+            gone = tuple(rule_id for rule_id, _ in self._gone)
+            return (RuleBatch(old=gone), RuleBatch(self._new_rules(_DROP, _PASS)))
+        leaving_ids = tuple(rule_id for rule_id, _ in self._passes_leaving_early)
+        passes = RuleBatch(new=self._passes_coming_early, old=leaving_ids)
+        return (RuleBatch(old=self._gone_ids(_ACCEPT)), passes, RuleBatch(self._new_rules(_DROP)))
 
     @property
     def opening(self) -> tuple[PangolinRule, ...]:
         """Which rules come after the targets have changed, in this order."""
         if not self._is_ruled:
-            return self._of(_ACCEPT)
-        late = (rule for rule in self._of(_PASS) if rule not in self._early)
-        return (*late, *self._of(_ACCEPT))
+            return self._new_rules(_ACCEPT)
+        late = (rule for rule in self._new_rules(_PASS) if rule not in self._passes_coming_early)
+        return (*late, *self._new_rules(_ACCEPT))
 
     @property
     def last(self) -> tuple[int, ...]:
         """The ids of the rules that go at the end."""
         if not self._is_ruled:
             return ()
-        left = [it for it in self._gone if it[1].action == _PASS and it not in self._leaving]
-        return (*self._ids(_DROP), *(number for number, _ in left))
+        late_passes = [
+            rule_id
+            for rule_id, rule in self._gone
+            if rule.action == _PASS and (rule_id, rule) not in self._passes_leaving_early
+        ]
+        return (*self._gone_ids(_DROP), *late_passes)
 
     @property
-    def _early(self) -> tuple[PangolinRule, ...]:
+    def _passes_coming_early(self) -> tuple[PangolinRule, ...]:
         """Each PASS that comes before the targets change, since it only closes."""
         present = [*self._kept.values(), *(rule for _, rule in self._gone)]
-        return tuple(rule for rule in self._of(_PASS) if not _has(_DROP, rule, present))
+        return tuple(
+            rule for rule in self._new_rules(_PASS) if not _has_below(_DROP, rule, present)
+        )
 
     @property
-    def _leaving(self) -> list[LiveRule]:
+    def _passes_leaving_early(self) -> list[LiveRule]:
         """Each PASS that goes before the targets change, since it does not only close."""
         staying = [*self._kept.values(), *self._new]
-        going = [it for it in self._gone if it[1].action == _PASS]
-        return [it for it in going if _has(_DROP, it[1], staying)]
+        return [
+            (rule_id, rule)
+            for rule_id, rule in self._gone
+            if rule.action == _PASS and _has_below(_DROP, rule, staying)
+        ]
 
     @property
-    def _is_mixed(self) -> bool:
+    def _has_two_way_pass(self) -> bool:
         """Whether a PASS opens and closes at once, because of an ACCEPT that stays below it."""
-        late = [rule for rule in self._of(_PASS) if rule not in self._early]
-        opens = late if self._logins.between else []
-        closes = [rule for _, rule in self._leaving] if self._logins.before else []
-        return any(_has(_ACCEPT, rule, self._kept.values()) for rule in (*opens, *closes))
+        late = [rule for rule in self._new_rules(_PASS) if rule not in self._passes_coming_early]
+        passes: list[PangolinRule] = []
+        if self._logins.between:
+            passes += late
+        if self._logins.before:
+            passes += [rule for _, rule in self._passes_leaving_early]
+        return any(_has_below(_ACCEPT, rule, self._kept.values()) for rule in passes)
 
-    def _of(self, *actions: str) -> tuple[PangolinRule, ...]:
+    def _new_rules(self, *actions: str) -> tuple[PangolinRule, ...]:
         return tuple(rule for action in actions for rule in self._new if rule.action == action)
 
-    def _ids(self, action: str) -> tuple[int, ...]:
-        return tuple(number for number, rule in self._gone if rule.action == action)
+    def _gone_ids(self, action: str) -> tuple[int, ...]:
+        return tuple(rule_id for rule_id, rule in self._gone if rule.action == action)
 
 
-def _has(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
+def _has_below(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
     """Say whether rules below another one have an action."""
     return any(it.action == action and it.priority >= above.priority for it in rules)
 
@@ -167,40 +186,41 @@ def _aligned(
 ) -> tuple[dict[int, PangolinRule], tuple[PangolinRule, ...]]:
     """Return the live rules that stay, by their ids, and all rules as Pangolin should have them."""
     ordered = sorted(set(wanted))
-    kept = _longest(_distinct(live), ordered)
-    numbers = list(_numbers(kept, len(ordered)))
-    staying = {number: rule for _, (number, rule) in kept}
-    if None in numbers:
+    kept = _longest_common(_one_per_priority(live), ordered)
+    priorities = list(_priorities(kept, len(ordered)))
+    staying = {rule_id: rule for _, (rule_id, rule) in kept}
+    if None in priorities:
         # There is no room, so all of them come after the live ones, which then go.
-        last = max(rule.priority for _, rule in live)
-        numbers = [last + _STEP * at for at in range(1, len(ordered) + 1)]
+        highest = max(rule.priority for _, rule in live)
+        priorities = [highest + _STEP * nth for nth in range(1, len(ordered) + 1)]
         staying = {}
     rules = (
-        replace(rule, priority=number or 0) for rule, number in zip(ordered, numbers, strict=True)
+        replace(rule, priority=priority or 0)
+        for rule, priority in zip(ordered, priorities, strict=True)
     )
     return staying, tuple(rules)
 
 
-def _distinct(live: Sequence[LiveRule]) -> list[LiveRule]:
+def _one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
     """Return the live rules in their order, one for each priority."""
     first: dict[int, LiveRule] = {}
-    for number, rule in sorted(live, key=lambda it: (it[1].priority, it[0])):
-        first.setdefault(rule.priority, (number, rule))
+    for rule_id, rule in sorted(live, key=lambda it: (it[1].priority, it[0])):
+        first.setdefault(rule.priority, (rule_id, rule))
     return [*first.values()]
 
 
-def _longest(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
+def _longest_common(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
     """Return the longest part of the live rules that the wanted ones have in the same order."""
-    rows: list[list[Pairs]] = [[()] * (len(wanted) + 1)]
-    for number, rule in live:
+    table: list[list[Pairs]] = [[()] * (len(wanted) + 1)]
+    for rule_id, rule in live:
         row: list[Pairs] = [()]
-        for at, other in enumerate(wanted):
-            choices = [rows[-1][at + 1], row[at]]
-            if _serves_as(rule, other):
-                choices.append((*rows[-1][at], (at, (number, rule))))
+        for position, wanted_rule in enumerate(wanted):
+            choices = [table[-1][position + 1], row[position]]
+            if _serves_as(rule, wanted_rule):
+                choices.append((*table[-1][position], (position, (rule_id, rule))))
             row.append(max(choices, key=len))
-        rows.append(row)
-    return rows[-1][-1]
+        table.append(row)
+    return table[-1][-1]
 
 
 def _serves_as(live: PangolinRule, wanted: PangolinRule) -> bool:
@@ -213,15 +233,24 @@ def _serves_as(live: PangolinRule, wanted: PangolinRule) -> bool:
     return is_safe and (live.planned, live.enabled) == (wanted.planned, wanted.enabled)
 
 
-def _numbers(kept: Pairs, count: int) -> Iterator[int | None]:
+def _priorities(kept: Pairs, count: int) -> Iterator[int | None]:
     """Yield a priority for each wanted rule; None where there is no room for one."""
-    before = 0
-    low = 0
-    for at, (_, rule) in kept:
-        new = at - before
-        space = (rule.priority - low) // (new + 1)
-        yield from (low + space * it if space > 0 else None for it in range(1, new + 1))
+    next_position = 0
+    last_priority = 0
+    for position, (_, rule) in kept:
+        yield from _between(last_priority, rule.priority, count=position - next_position)
         yield rule.priority
-        before = at + 1
-        low = rule.priority
-    yield from (low + _STEP * at for at in range(1, count - before + 1))
+        next_position = position + 1
+        last_priority = rule.priority
+    remaining = count - next_position
+    yield from (last_priority + _STEP * nth for nth in range(1, remaining + 1))
+
+
+def _between(low: int, high: int, count: int) -> Iterator[int | None]:
+    """Yield `count` evenly spaced priorities between two others, or Nones if they do not fit.
+
+    Three rules between 100 and 200 get 125, 150 and 175.
+    """
+    spacing = (high - low) // (count + 1)
+    for nth in range(1, count + 1):
+        yield low + spacing * nth if spacing > 0 else None

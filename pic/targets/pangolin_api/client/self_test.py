@@ -121,19 +121,26 @@ def run(
     """
     domain = _domain(client)
     ports = (_Port(client, stack_id, it, is_spoken_for) for it in PORTS)
-    subjects = (_Host(client, stack_id, domain), *ports, _Private(client, stack_id, domain))
+    resources = (_Host(client, stack_id, domain), *ports, _Private(client, stack_id, domain))
     results: list[Result] = []
     try:
-        for subject in subjects:
-            results += subject.features()
+        for resource in resources:
+            results += resource.features()
             # Where the key may not delete, each further resource would be left behind as well.
-            if _tried("removal", subject.clear).error:
+            if _tried("removal", resource.clear).error:
                 break
     finally:
-        removals = [_tried("removal", it.clear) for it in subjects]
-    # Of the removals that failed with the same message, only one counts.
-    failures = {str(it.error): it for it in removals if it.error}
-    return [*results, *(failures.values() or [Result("removal")])]
+        removals = [_tried("removal", it.clear) for it in resources]
+    failures = _distinct_failures(removals)
+    if not failures:
+        return [*results, Result("removal")]
+    return [*results, *failures]
+
+
+def _distinct_failures(results: Sequence[Result]) -> list[Result]:
+    """Return the results that failed, one for each error message."""
+    by_message = {str(result.error): result for result in results if result.error}
+    return list(by_message.values())
 
 
 def _domain(client: Client) -> BaseDomain:
@@ -148,7 +155,7 @@ def _label(name: str, stack_id: str) -> str:
     return naming.prefix(name, stack_id).removesuffix("-").lower()
 
 
-def _below(domain: BaseDomain, label: str) -> Wanted:
+def _host_below(domain: BaseDomain, label: str) -> Wanted:
     return Wanted(f"{label}.{domain.base}", label, domain.id, label, (), sso=False)
 
 
@@ -183,7 +190,7 @@ def _credentials(lock: str, _stamp: str) -> LockValue:
     return LockValue(secrets.token_urlsafe(), _NAME if lock == "basic_auth" else "")
 
 
-class _Subject(ABC):
+class _TestResource(ABC):
     """One resource of the test."""
 
     def __init__(self, client: Client, wanted: Wanted) -> None:
@@ -205,14 +212,16 @@ class _Subject(ABC):
         rows = self._rows()
         if not rows:
             return
-        left = f"{', '.join(it.name for it in rows)}. Delete that in the dashboard"
+        names_and_remedy = f"{', '.join(it.name for it in rows)}. Delete that in the dashboard"
         try:
             for row in rows:
                 self._delete(row.id)
         except PangolinError as error:
-            raise PangolinError(f"{error}. Pangolin still has {left}", kind=error.kind) from error
+            raise PangolinError(
+                f"{error}. Pangolin still has {names_and_remedy}", kind=error.kind
+            ) from error
         if self._rows():
-            raise _differs(f"it still has {left}")
+            raise _differs(f"it still has {names_and_remedy}")
 
     def _delete(self, number: ResourceId) -> None:
         self._client.delete(number)
@@ -232,7 +241,7 @@ class _Subject(ABC):
             raise
         self._check(self._wanted)
 
-    def _members(self, name: str, part: str) -> Result:
+    def _try_members(self, name: str, part: str) -> Result:
         def work() -> None:
             ids: Sequence[object]
             if part == "roles":
@@ -245,19 +254,19 @@ class _Subject(ABC):
 
         return _tried(name, work)
 
-    def _feature(self, name: str, *states: Fields) -> Result:
+    def _try_feature(self, name: str, *states: Fields) -> Result:
         return _tried(name, lambda: self._go_through(*states))
 
     def _go_through(self, *states: Fields) -> None:
         for fields in states:
             live = self._live(replace(self._wanted, **fields))
             # What an earlier feature has left must not fail this one.
-            left = {
+            current_switches = {
                 "sso": live.flag(SSO) is not False,
                 "block": bool(live.flag(BLOCK)),
                 "enabled": live.flag(ENABLED) is not False,
             }
-            wanted = replace(self._wanted, **{**left, **fields})
+            wanted = replace(self._wanted, **{**current_switches, **fields})
             self._write(live, wanted)
             self._check(wanted)
             if "sso" in fields:
@@ -281,7 +290,7 @@ class _Subject(ABC):
         problems = [
             readback.unknown(live, wanted),
             *(gap.text for gap in readback.gaps(live, wanted)),
-            *_of_requests(live, wanted),
+            *_header_and_option_gaps(live, wanted),
         ]
         if any(problems):
             raise _differs(", ".join(filter(None, problems)))
@@ -293,37 +302,41 @@ class _Subject(ABC):
             )
 
 
-class _Host(_Subject):
+class _Host(_TestResource):
     """A public host without targets."""
 
     def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
-        wanted = _below(domain, _label("self-test", stack_id))
+        wanted = _host_below(domain, _label("self-test", stack_id))
         super().__init__(client, replace(wanted, credentials=_credentials))
 
     def features(self) -> Iterator[Result]:
         yield _tried("public host", self._begin)
         if not self._id:
             return
-        yield self._feature("login", {"sso": True}, {"sso": False}, {"sso": True})
-        yield self._feature("block", *_BLOCK_AND_LIFT)
-        yield self._feature("disabled host", *_OFF_AND_ON)
-        yield self._members(ROLES, "roles")
-        yield self._members(USERS, "users")
+        yield self._try_feature("login", {"sso": True}, {"sso": False}, {"sso": True})
+        yield self._try_feature("block", *_BLOCK_AND_LIFT)
+        yield self._try_feature("disabled host", *_OFF_AND_ON)
+        yield self._try_members(ROLES, "roles")
+        yield self._try_members(USERS, "users")
         emails = frozenset({f"{_NAME}@example.com", "*@example.org"})
-        yield self._feature(WHITELIST, {"emails": emails}, {"emails": frozenset()})
-        yield self._feature(RULES, {"rules": _RULES}, {"rules": _RULES[2:]}, {"rules": ()})
+        yield self._try_feature(WHITELIST, {"emails": emails}, {"emails": frozenset()})
+        yield self._try_feature(RULES, {"rules": _RULES}, {"rules": _RULES[2:]}, {"rules": ()})
         for lock, word in access.LOCKS.items():
             renewed = {"locks": {lock: "second"}, "renewed": frozenset({lock})}
-            yield self._feature(word, {"locks": {lock: "first"}}, renewed, {"locks": {lock: ""}})
-        yield self._feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
+            yield self._try_feature(
+                word, {"locks": {lock: "first"}}, renewed, {"locks": {lock: ""}}
+            )
+        yield self._try_feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
         yield _tried(RESPONSE_HEADERS, self._response_headers)
-        yield from (self._option(option) for option in OPTIONS if option.self_test)
+        yield from (self._try_option(option) for option in OPTIONS if option.self_test)
 
-    def _option(self, option: Option) -> Result:
+    def _try_option(self, option: Option) -> Result:
         kind = option.type
-        values = kind.python(kind.example), kind.python()
+        example = kind.python(kind.example)
+        empty = kind.python()
+        values = (example, empty)
         states = ({"pass_through": OptionValues({option: value})} for value in values)
-        return self._feature(option.self_test, *states)
+        return self._try_feature(option.self_test, *states)
 
     def _begin(self) -> None:
         self._create()
@@ -341,7 +354,7 @@ class _Host(_Subject):
         return [it for it in rows if naming.is_ours(it, label) and not it.targets]
 
 
-class _Port(_Subject):
+class _Port(_TestResource):
     """A port without targets, whose number neither the stack nor another resource has."""
 
     def __init__(
@@ -391,18 +404,18 @@ class _Port(_Subject):
         ]
 
 
-class _Private(_Subject):
+class _Private(_TestResource):
     """A private host that leads nowhere."""
 
     def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
-        wanted = _below(domain, _label("self-test-private", stack_id))
+        wanted = _host_below(domain, _label("self-test-private", stack_id))
         super().__init__(client, replace(wanted, sso=True, private=True))
 
     def features(self) -> Iterator[Result]:
         yield _tried(PRIVATE, self._begin)
         if self._id:
-            yield self._members(PRIVATE_ROLES, "roles")
-            yield self._members(PRIVATE_USERS, "users")
+            yield self._try_members(PRIVATE_ROLES, "roles")
+            yield self._try_members(PRIVATE_USERS, "users")
 
     def _begin(self) -> None:
         self._create()
@@ -443,7 +456,7 @@ class _Private(_Subject):
         return [it for it in ours if all(target.ip == NOWHERE for target in it.targets)]
 
 
-def _of_requests(live: Live, wanted: Wanted) -> Iterator[str]:
+def _header_and_option_gaps(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield what differs in how requests go on."""
     pairs = {
         "headers": (wanted.headers, access.header_lines(live.fields.get("headers"))),

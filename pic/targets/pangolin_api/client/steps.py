@@ -145,31 +145,27 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     rules.check(wanted.rules or (), dialect.matches)
     change = targets.compare(live.targets, wanted.targets, dialect.target)
     moves = bool(change.creates or change.updates or change.deletes)
-    access = _Access(live, wanted, moves=moves)
-    neutral = _neutral(live, wanted, dialect)
-    reopen = _update({})
+    access = _AccessChange(live, wanted, moves=moves)
+    neutral = _neutral_fields(live, wanted, dialect)
+    reopen: list[WriteStep] = []
     neutral.pop(SSO_PROVIDER.field, None)
     if access.needs_block and not wanted.block:
-        access = _Access(live, replace(wanted, block=True), moves=moves)
-        reopen = _update({BLOCK: False, "name": wanted.host})
+        access = _AccessChange(live, replace(wanted, block=True), moves=moves)
+        reopen = _update_steps({BLOCK: False, "name": wanted.host})
         neutral.pop("name", None)
     tighten = access.tighten()
     loosen = access.loosen()
     if reopen and not live.flag(BLOCK):
-        tighten = _joined(tighten, {"name": naming.changing(wanted.host)})
+        tighten = _with_fields(tighten, {"name": naming.changing(wanted.host)})
     if not live.targets:
         tighten = _merged([*tighten, *loosen])
         loosen = []
     closes = bool(tighten)
-    # Fields that neither tighten nor loosen go into an update that is sent anyway.
-    if _updates(loosen) and not _updates(tighten):
-        loosen = _joined(loosen, neutral)
-    else:
-        tighten = _joined(tighten, neutral)
-    for body in _updates([*tighten, *loosen]):
-        _check(body, dialect.update, "a resource")
+    tighten, loosen = _with_neutral(tighten, loosen, neutral)
+    for body in _update_bodies([*tighten, *loosen]):
+        _refuse_unknown_fields(body, dialect.update, "a resource")
     for body in [*change.creates, *(body for _, body in change.updates)]:
-        _check(body, dialect.target, "a target")
+        _refuse_unknown_fields(body, dialect.target, "a target")
     return Steps(
         tuple(tighten),
         tuple(_new_targets(change)),
@@ -181,7 +177,7 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         closes,
         access.needs_block,
         tuple(reopen),
-        tuple(_provider(live, wanted)),
+        tuple(_provider_steps(live, wanted)),
     )
 
 
@@ -199,22 +195,23 @@ def protection(live: Live, wanted: Wanted) -> Raw:
     if not wanted.enabled and live.flag(ENABLED) is not False:
         fields[ENABLED] = False
     if (wanted.sso or wanted.emails) and not live.in_force.has_login and live.policy is None:
-        fields[SSO if wanted.sso else WHITELIST] = True
+        login_switch = SSO if wanted.sso else WHITELIST
+        fields[login_switch] = True
     return fields
 
 
 def _new_targets(change: targets.TargetChanges) -> Iterator[WriteStep]:
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
-    for target, body in change.updates:
-        yield WriteStep("POST", f"/target/{target}", "updateTarget", body)
+    for target_id, body in change.updates:
+        yield WriteStep("POST", f"/target/{target_id}", "updateTarget", body)
 
 
-def _update(fields: Raw) -> list[WriteStep]:
+def _update_steps(fields: Raw) -> list[WriteStep]:
     return [WriteStep("POST", "", "updateResource", fields)] if fields else []
 
 
-def _updates(steps: Iterable[WriteStep]) -> list[Raw]:
+def _update_bodies(steps: Iterable[WriteStep]) -> list[Raw]:
     return [step.body or {} for step in steps if step.action == "updateResource"]
 
 
@@ -225,51 +222,72 @@ def _merged(steps: list[WriteStep]) -> list[WriteStep]:
     whitelist. The rules that go come before it, because `applyRules` would wake them.
     """
     fields: dict[str, object] = {}
-    for body in _updates(steps):
+    for body in _update_bodies(steps):
         fields.update(body)
-    early = {"deleteResourceRule"}
+    early_actions = {"deleteResourceRule"}
     if fields.get(WHITELIST) is False:
-        early.add("setResourceWhitelist")
-    going = [step for step in steps if step.action in early]
-    others = [step for step in steps if step.action != "updateResource" and step not in going]
-    return [*going, *_update(fields), *others]
+        early_actions.add("setResourceWhitelist")
+    early_steps = [step for step in steps if step.action in early_actions]
+    others = [step for step in steps if step.action != "updateResource" and step not in early_steps]
+    return [*early_steps, *_update_steps(fields), *others]
 
 
-def _joined(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
+def _with_neutral(
+    tighten: list[WriteStep], loosen: list[WriteStep], neutral: Raw
+) -> tuple[list[WriteStep], list[WriteStep]]:
+    """Return `tighten` and `loosen`, with the fields that do not affect access in one of them.
+
+    Where possible, the fields go into an update that is sent anyway, which saves a request.
+    """
+    if _update_bodies(loosen) and not _update_bodies(tighten):
+        return tighten, _with_fields(loosen, neutral)
+    return _with_fields(tighten, neutral), loosen
+
+
+def _with_fields(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
     """Add fields to the first update, or begin with one."""
     for at, step in enumerate(steps):
         if step.action == "updateResource":
-            return [*steps[:at], *_update({**fields, **(step.body or {})}), *steps[at + 1 :]]
-    return [*_update(fields), *steps]
+            body = {**fields, **(step.body or {})}
+            return [*steps[:at], *_update_steps(body), *steps[at + 1 :]]
+    return [*_update_steps(fields), *steps]
 
 
-def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
-    fields: dict[str, object] = {
-        "niceId": wanted.nice_id,
-        "name": wanted.host,
-        **({} if wanted.ssl is None else {"ssl": wanted.ssl}),
-        **{it.field: it.type.to_pangolin(value) for it, value in wanted.pass_through.items()},
-    }
-    headers = {parse.HEADERS: wanted.headers, parse.RESPONSE_HEADERS: wanted.response_headers}
-    fields |= {name: header_rows(it) or None for name, it in headers.items() if it is not None}
+def _neutral_fields(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
+    fields: dict[str, object] = {"niceId": wanted.nice_id, "name": wanted.host}
+    if wanted.ssl is not None:
+        fields["ssl"] = wanted.ssl
+    for option, value in wanted.pass_through.items():
+        fields[option.field] = option.type.to_pangolin(value)
+    if wanted.headers is not None:
+        fields[parse.HEADERS] = header_rows(wanted.headers) or None
+    if wanted.response_headers is not None:
+        fields[parse.RESPONSE_HEADERS] = header_rows(wanted.response_headers) or None
     changed = _changed(live, fields)
     if _is_suspended(live):
         del changed["name"]  # it says who has disabled the host, so it changes with that
     if parse.HEADERS in changed and parse.REQUEST_HEADERS in dialect.update:
         changed[parse.REQUEST_HEADERS] = changed.pop(parse.HEADERS)
     if live.host != wanted.host:
-        # A subdomain without its domain changes nothing, without an error.
-        place = {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
-        changed |= {"proxyPort": wanted.port.number} if wanted.port else place
+        changed |= _address_fields(wanted)
     return changed
 
 
-def _provider(live: Live, wanted: Wanted) -> list[WriteStep]:
+def _address_fields(wanted: Wanted) -> Raw:
+    """Return the fields that move a resource to the wanted host or port."""
+    if wanted.port:
+        return {"proxyPort": wanted.port.number}
+    # A subdomain without its domain changes nothing, without an error.
+    return {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
+
+
+def _provider_steps(live: Live, wanted: Wanted) -> list[WriteStep]:
     """Return the request that changes the identity provider; none if that stays."""
-    number = wanted.pass_through.get(SSO_PROVIDER)
-    if number is None:
+    provider_id = wanted.pass_through.get(SSO_PROVIDER)
+    if provider_id is None:
         return []
-    return _update(_changed(live, {SSO_PROVIDER.field: int(number) if number else None}))
+    fields = {SSO_PROVIDER.field: int(provider_id) if provider_id else None}
+    return _update_steps(_changed(live, fields))
 
 
 def _is_suspended(live: Live) -> bool:
@@ -285,7 +303,7 @@ def _changed(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
     }
 
 
-def _check(body: Raw, fields: frozenset[str], what: str) -> None:
+def _refuse_unknown_fields(body: Raw, fields: frozenset[str], what: str) -> None:
     unknown = sorted(body.keys() - fields)
     if unknown:
         raise invalid(
@@ -297,18 +315,25 @@ def _check(body: Raw, fields: frozenset[str], what: str) -> None:
 def _is_on(live: Live, switch: str, wanted: object) -> bool:
     """Return a switch. An unknown one counts as the opposite of what is wanted, so it is sent."""
     known = live.flag(switch)
-    return (wanted is not None and not wanted) if known is None else known
+    if known is not None:
+        return known
+    return wanted is not None and not wanted
 
 
-def _kinds(*, sso: bool, whitelist: bool) -> set[str]:
-    return ({SSO} if sso else set()) | ({WHITELIST} if whitelist else set())
+def _login_switches(*, sso: bool, whitelist: bool) -> set[str]:
+    switches: set[str] = set()
+    if sso:
+        switches.add(SSO)
+    if whitelist:
+        switches.add(WHITELIST)
+    return switches
 
 
-def _switched(start: set[str], end: set[str]) -> dict[str, object]:
+def _switch_fields(start: set[str], end: set[str]) -> dict[str, object]:
     return {name: name in end for name in (SSO, WHITELIST) if (name in start) != (name in end)}
 
 
-class _Access:
+class _AccessChange:
     """Decides which part of a change of access comes before the targets change, and which after.
 
     Between the two, only those pass who pass before and after.
@@ -323,34 +348,40 @@ class _Access:
         self._is_ruled = _is_on(live, RULED, wanted.rules)
         has_whitelist = _is_on(live, WHITELIST, wanted.emails)
         wants_whitelist = has_whitelist if wanted.emails is None else bool(wanted.emails)
-        self._before = _kinds(sso=_is_on(live, SSO, wanted.sso), whitelist=has_whitelist)
-        self._after = _kinds(sso=wanted.sso, whitelist=wants_whitelist)
-        change = locks.compare(live, wanted)
-        had = replace(live.in_force, sso=SSO in self._before, emails=() if has_whitelist else None)
-        self._had_login = had.has_login
-        has_login = wanted.declared.filled_from(had).has_login
-        is_replaced = not (self._before & self._after or change.staying)
-        is_replaced &= self._had_login and has_login
+        has_sso = _is_on(live, SSO, wanted.sso)
+        self._logins_before = _login_switches(sso=has_sso, whitelist=has_whitelist)
+        self._logins_after = _login_switches(sso=wanted.sso, whitelist=wants_whitelist)
+        lock_change = locks.compare(live, wanted)
+        policy_before = replace(live.in_force, sso=has_sso, emails=() if has_whitelist else None)
+        self._had_login = policy_before.has_login
+        will_have_login = wanted.declared.filled_from(policy_before).has_login
+        staying_logins = self._logins_before & self._logins_after
+        keeps_a_method = bool(staying_logins or lock_change.staying)
+        replaces_login = self._had_login and will_have_login and not keeps_a_method
+        gains_or_loses_login = self._had_login != will_have_login
         # In a move, the Secret of one namespace must never stand before the backend of the other.
-        is_mixed = self._had_login != has_login and leaves_a_backend(live, wanted)
-        is_bare = (is_replaced or is_mixed) and bool(change.going or change.coming)
-        is_left = live.fields.get("name") == naming.changing(wanted.host)
-        self.needs_block = bool(live.targets) and (is_bare or is_left)
+        is_risky_move = gains_or_loses_login and leaves_a_backend(live, wanted)
+        changes_locks = bool(lock_change.going or lock_change.coming)
+        locks_need_block = changes_locks and (replaces_login or is_risky_move)
+        has_leftover_block = live.fields.get("name") == naming.changing(wanted.host)
+        self.needs_block = bool(live.targets) and (locks_need_block or has_leftover_block)
         # The locks that come and go before the targets change; the others do so afterwards.
-        self._locks = change
-        self._early = locks.LockChange(change.staying, _NONE, _NONE)
+        self._locks = lock_change
+        self._early_locks = locks.LockChange(lock_change.staying, _NONE, _NONE)
         if not self._had_login:
-            self._between = self._after
-            if not is_bare:
-                self._early = change
-        elif is_bare or not has_login:
-            self._between = self._before
+            self._logins_between = self._logins_after
+            if not locks_need_block:
+                self._early_locks = lock_change
+        elif locks_need_block or not will_have_login:
+            self._logins_between = self._logins_before
         else:
             # A whitelist without emails asks for a login that no visitor has.
-            self._between = {WHITELIST} if is_replaced else self._before & self._after
-            going = change.going if moves else change.going - change.coming
-            self._early = replace(self._early, going=going)
-        logins = rules.LoginPhases(before=self._had_login, between=self._had_login or has_login)
+            self._logins_between = {WHITELIST} if replaces_login else staying_logins
+            going = lock_change.going if moves else lock_change.going - lock_change.coming
+            self._early_locks = replace(self._early_locks, going=going)
+        logins = rules.LoginPhases(
+            before=self._had_login, between=self._had_login or will_have_login
+        )
         # Rules that pic does not set neither come nor go.
         live_rules = () if wanted.rules is None else live.rules
         self._rules = rules.RuleChange(
@@ -359,7 +390,7 @@ class _Access:
 
     def tighten(self) -> list[WriteStep]:
         """Return what lets fewer visitors pass."""
-        fields = _switched(self._before, self._between)
+        fields = _switch_fields(self._logins_before, self._logins_between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
             fields |= _changed(self._live, {"blockAccess": True})
         if not self._wanted.enabled and self._live.flag(ENABLED) is not False:
@@ -367,46 +398,55 @@ class _Access:
         if self._starts_rules() and self._has_closing_rule():
             fields["applyRules"] = True
         return [
-            *_lock_steps(self._early.coming, self._early.going),
+            *_lock_steps(self._early_locks.coming, self._early_locks.going),
             *self._rules_closing(),
-            *_update(fields),
-            *_emails(self._live.emails, self._emails_between()),
-            *self._members(before=True),
+            *_update_steps(fields),
+            *_email_steps(self._live.emails, self._emails_between()),
+            *self._member_steps(before=True),
         ]
 
     def loosen(self) -> list[WriteStep]:
         """Return what lets more visitors pass."""
-        between = self._emails_between()
-        after = self._emails_wanted() if WHITELIST in self._after else between
-        first: dict[str, object] = {}
-        if WHITELIST in self._after - self._between:
-            first = {WHITELIST: True}
-            first |= {"blockAccess": True} if self._has_old_emails() else {}
-        fields = _switched(self._between | first.keys(), self._after)
+        whitelist_fields = self._late_whitelist()
+        fields = _switch_fields(self._logins_between | whitelist_fields.keys(), self._logins_after)
         was_blocked = self._live.flag(BLOCK) is not False or self._has_old_emails()
         if was_blocked and not self._wanted.block:
             fields["blockAccess"] = False
         if self._wanted.enabled and not self._live.flag(ENABLED):
             fields["enabled"] = True
-            fields |= {"name": self._wanted.host} if _is_suspended(self._live) else {}
+            if _is_suspended(self._live):
+                fields["name"] = self._wanted.host
         if self._starts_rules() and not self._has_closing_rule():
             fields["applyRules"] = True
         if self._is_ruled and self._wanted.rules == ():
             fields["applyRules"] = False
         return [
-            *self._members(before=False),
-            *_update(first),
-            *_emails(between, after),
+            *self._member_steps(before=False),
+            *_update_steps(whitelist_fields),
+            *_email_steps(self._emails_between(), self._emails_after()),
             *self._late_locks(),
-            *map(_rule_step, self._rules.opening),
-            *_update(fields),
-            *map(_gone, self._rules.last),
+            *self._rules_opening(),
+            *_update_steps(fields),
+            *self._rules_last(),
         ]
 
+    def _late_whitelist(self) -> dict[str, object]:
+        """Return the fields that switch the whitelist on, if that happens after the targets change.
+
+        Its emails can only be set afterwards, so a block keeps out the old ones until then.
+        """
+        fields: dict[str, object] = {}
+        if WHITELIST in self._logins_after - self._logins_between:
+            fields[WHITELIST] = True
+            if self._has_old_emails():
+                fields["blockAccess"] = True
+        return fields
+
     def _late_locks(self) -> list[WriteStep]:
-        all_ = self._locks
-        early = self._early
-        return _lock_steps(all_.coming - early.coming, all_.going - early.going - all_.coming)
+        coming = self._locks.coming - self._early_locks.coming
+        # To set a lock replaces its old value, so a lock that comes needs no removal.
+        going = self._locks.going - self._early_locks.going - self._locks.coming
+        return _lock_steps(coming, going)
 
     # Emails. Pangolin accepts them only while the whitelist is on, and keeps them while it is off.
 
@@ -415,29 +455,35 @@ class _Access:
 
         Where all visitors pass before, the emails are replaced before the targets change.
         """
-        begins = WHITELIST in self._after - self._before and self._had_login
-        allowed = self._emails_wanted() if SSO in self._after else frozenset()
+        begins = WHITELIST in self._logins_after - self._logins_before and self._had_login
+        allowed = self._emails_wanted() if SSO in self._logins_after else frozenset()
         return begins and bool(self._live.emails - allowed)
 
     def _emails_between(self) -> frozenset[str]:
         live = self._live.emails
-        if WHITELIST not in self._between or not self._after:
+        if WHITELIST not in self._logins_between or not self._logins_after:
             return live
-        if WHITELIST in self._before:
+        if WHITELIST in self._logins_before:
             return live & self._emails_wanted()
         return live if self._had_login else self._emails_wanted()
 
+    def _emails_after(self) -> frozenset[str]:
+        """Return the emails that Pangolin stores in the end, even if the whitelist is off then."""
+        if WHITELIST in self._logins_after:
+            return self._emails_wanted()
+        return self._emails_between()
+
     def _emails_wanted(self) -> frozenset[str]:
         """Return whom the whitelist lets pass in the end."""
-        if WHITELIST not in self._after:
+        if WHITELIST not in self._logins_after:
             return frozenset()
         return self._live.emails if self._wanted.emails is None else self._wanted.emails
 
     # Roles and users
 
-    def _members(self, *, before: bool) -> list[WriteStep]:
-        roles = _replaced(self._live.roles, self._wanted.roles, before=before)
-        users = _replaced(self._live.users, self._wanted.users, before=before)
+    def _member_steps(self, *, before: bool) -> list[WriteStep]:
+        roles = _members_to_send(self._live.roles, self._wanted.roles, before=before)
+        users = _members_to_send(self._live.users, self._wanted.users, before=before)
         if self._live.hides_users:
             # Whom pic cannot see, it cannot take away in any other way.
             users = self._wanted.users if before else None
@@ -461,8 +507,19 @@ class _Access:
         return any(rule.action != "ACCEPT" for rule in self._wanted.rules or ())
 
     def _rules_closing(self) -> list[WriteStep]:
-        parts = self._rules.closing
-        return [step for it in parts for step in (*map(_rule_step, it.new), *map(_gone, it.old))]
+        steps: list[WriteStep] = []
+        for batch in self._rules.closing:
+            steps += [_create_rule_step(rule) for rule in batch.new]
+            steps += [_delete_rule_step(rule_id) for rule_id in batch.old]
+        return steps
+
+    def _rules_opening(self) -> list[WriteStep]:
+        """Return the requests that create rules after the targets have changed."""
+        return [_create_rule_step(rule) for rule in self._rules.opening]
+
+    def _rules_last(self) -> list[WriteStep]:
+        """Return the requests that delete rules at the end of `loosen`."""
+        return [_delete_rule_step(rule_id) for rule_id in self._rules.last]
 
 
 def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
@@ -475,28 +532,28 @@ def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
     ]
 
 
-def _emails(start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
+def _email_steps(start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
     if start == end:
         return []
     return [WriteStep("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
 
 
-def _gone(rule: int) -> WriteStep:
-    return WriteStep("DELETE", f"/rule/{rule}", "deleteResourceRule")
+def _delete_rule_step(rule_id: int) -> WriteStep:
+    return WriteStep("DELETE", f"/rule/{rule_id}", "deleteResourceRule")
 
 
-def _replaced(
+def _members_to_send(
     live: frozenset[Member], wanted: frozenset[Member] | None, *, before: bool
 ) -> frozenset[Member] | None:
     if wanted is None:
         return None
-    between = live & wanted
+    staying = live & wanted
     if before:
-        return between if between != live else None
-    return wanted if wanted != between else None
+        return staying if staying != live else None
+    return wanted if wanted != staying else None
 
 
-def _rule_step(rule: PangolinRule) -> WriteStep:
+def _create_rule_step(rule: PangolinRule) -> WriteStep:
     body = {
         "action": rule.action,
         "match": rule.match,

@@ -51,26 +51,28 @@ def compare(
         wanted: The targets as they should be.
         fields: The fields of a target that this Pangolin has.
     """
-    rest = list(live)
+    unmatched = list(live)
     has_checks = False
     creates: list[Raw] = []
     updates: list[tuple[int, Raw]] = []
     for target in dict.fromkeys(wanted):
         body = _body(target)
-        match = next((row for row in rest if _is_same(row.fields, body)), None)
-        has_checks |= bool(body.get("hcEnabled", match and match.fields.get("hcEnabled")))
-        if body.get("hcEnabled") and not (match and match.fields.get("hcInterval")):
+        match = next((row for row in unmatched if _can_update_in_place(row.fields, body)), None)
+        live_fields: Raw = match.fields if match else {}
+        # A body that does not mention the check leaves the live one as it is.
+        has_checks |= bool(body.get("hcEnabled", live_fields.get("hcEnabled")))
+        if body.get("hcEnabled") and not live_fields.get("hcInterval"):
             body = {"hcInterval": DEFAULT_INTERVAL, **body}
         if match is None:
             creates.append(body)
             continue
-        rest.remove(match)
+        unmatched.remove(match)
         if _has_check(match.fields, target.health):
             body = _body(replace(target, health=None))
         if any(_value(match.fields, name) != (value or None) for name, value in body.items()):
             kept = {name: match.fields[name] for name in fields & match.fields.keys()}
             updates.append((match.id, {**kept, **body}))
-    deletes = tuple(row.id for row in rest)
+    deletes = tuple(row.id for row in unmatched)
     return TargetChanges(tuple(creates), tuple(updates), deletes, has_checks and bool(deletes))
 
 
@@ -89,14 +91,14 @@ def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
     return all(map(fields.get, needed))
 
 
-def _is_same(fields: Raw, body: Raw) -> bool:
+def _can_update_in_place(fields: Raw, body: Raw) -> bool:
     """Say whether a live target can become the wanted one while it serves.
 
     Whoever begins to check a target takes it out of the pool until the first answer, so a checked
     target is another one.
     """
-    begins = body.get("hcEnabled") is True and fields.get("hcEnabled") is not True
-    return _key(fields) == _key(body) and not begins
+    begins_check = body.get("hcEnabled") is True and fields.get("hcEnabled") is not True
+    return _key(fields) == _key(body) and not begins_check
 
 
 def _key(fields: Raw) -> tuple[object, ...]:
@@ -116,7 +118,7 @@ def _body(backend: Backend) -> Raw:
         **dict.fromkeys(backends.ROUTE_KEYS),
         "priority": DEFAULT_PRIORITY,
         **backends.route_json(backend),
-        **(_health(backend, backend.health) if backend.health else {}),
+        **(_health_fields(backend, backend.health) if backend.health else {}),
     }
 
 
@@ -132,9 +134,9 @@ def backend_of(fields: Raw) -> Backend:
 
 def health_of(fields: Raw) -> HealthCheck:
     """Return the health check of a live target for which `is_checked` is true."""
-    checked = integer(fields.get("hcPort"))
+    checked_port = integer(fields.get("hcPort"))
     interval = integer(fields.get("hcInterval"))
-    port = None if checked == integer(fields.get("port")) else checked
+    port = None if checked_port == integer(fields.get("port")) else checked_port
     if _is_tcp_check(fields):
         return HealthCheck(interval=interval, port=port, mode="tcp")
     path = text(fields.get("hcPath")) or "/"
@@ -145,9 +147,11 @@ def health_of(fields: Raw) -> HealthCheck:
 def has_own_request(fields: Raw) -> bool:
     """Say whether a live check has a method, scheme or host name that pic would overwrite."""
     backend = backend_of(fields)
-    body = _health(backend, backend.health) if backend.health else {}
+    if not backend.health:
+        return False
+    body = _health_fields(backend, backend.health)
     names = ("hcHostname",) if _is_tcp_check(fields) else ("hcHostname", "hcScheme", "hcMethod")
-    return bool(body) and any(_value(fields, it) not in (None, body[it]) for it in names)
+    return any(_value(fields, name) not in (None, body[name]) for name in names)
 
 
 def vital_parts(fields: Raw) -> list[str]:
@@ -176,13 +180,16 @@ def vital_parts(fields: Raw) -> list[str]:
     return [part for part, has_it in parts.items() if has_it]
 
 
-def _health(target: Backend, health: HealthCheck) -> Raw:
+def _health_fields(target: Backend, health: HealthCheck) -> Raw:
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
     status = {} if health.status is None else {"hcStatus": health.status or None}
     port = health.port or target.port
-    mode = "tcp" if health.mode == "tcp" else _mode(target.method, is_own=port == target.port)
+    if health.mode == "tcp":
+        mode = "tcp"
+    else:
+        mode = _check_mode(target.method, on_own_port=port == target.port)
     return {
         "hcEnabled": True,
         "hcPath": None if health.mode == "tcp" else health.path,
@@ -196,9 +203,9 @@ def _health(target: Backend, health: HealthCheck) -> Raw:
     }
 
 
-def _mode(method: object, *, is_own: bool) -> str:
+def _check_mode(method: object, *, on_own_port: bool) -> str:
     # newt asks by HTTP/1.1, which a backend of h2c need not speak.
-    return "tcp" if method == "h2c" and is_own else "http"
+    return "tcp" if method == "h2c" and on_own_port else "http"
 
 
 def _is_tcp_check(fields: Raw) -> bool:
@@ -206,7 +213,7 @@ def _is_tcp_check(fields: Raw) -> bool:
 
     One that asks a backend of h2c for a path only connects too, but it keeps its path.
     """
-    mode = _mode(fields.get("method"), is_own=fields.get("hcPort") == fields.get("port"))
+    mode = _check_mode(fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port"))
     return fields.get("hcMode") == "tcp" and not (mode == "tcp" and fields.get("hcPath"))
 
 
@@ -222,6 +229,8 @@ def are_in_pool(targets: Iterable[Raw]) -> bool:
 
 def is_checked(fields: Raw) -> bool:
     """Say whether a live target has a health check that can succeed."""
-    needs_tcp = _mode(fields.get("method"), is_own=fields.get("hcPort") == fields.get("port"))
-    is_possible = needs_tcp == "http" or fields.get("hcMode") == "tcp"
+    possible_mode = _check_mode(
+        fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port")
+    )
+    is_possible = possible_mode == "http" or fields.get("hcMode") == "tcp"
     return fields.get("hcEnabled") is True and bool(fields.get("hcInterval")) and is_possible

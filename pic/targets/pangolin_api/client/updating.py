@@ -50,7 +50,7 @@ from pic.targets.pangolin_api.client.steps import Steps, WriteStep
 
 ATTEMPTS = 3
 _POLL = 1.0  # seconds between two looks at the health of a target
-_MEMBERS = ("/roles", "/users", "/whitelist")
+_MEMBER_PATHS = ("/roles", "/users", "/whitelist")
 # A field of 1.25. Before, an update without the id of a shared policy erases the resource's own
 # rules, users and passwords.
 _KEEPS_POLICY = "loadBalancingStrategy"
@@ -89,12 +89,16 @@ class ResourceUpdate:
         self._wanted = wanted
         self._is_new = is_new
         # These outlast an attempt, since the next one no longer sees what was sent.
-        self._is_closed = self._is_unconfirmed = self._block_changes = False
-        self._access_pause = self._route_pause = 0.0
+        self._is_tightened = False  # the requests that restrict access have succeeded
+        self._is_unconfirmed = False  # a change of access has not been read back yet
+        self._has_sent_block_field = False  # to block the host, or to lift a block
+        self._access_pause = 0.0  # seconds until the proxy has the access that was sent
+        self._route_pause = 0.0  # seconds until the proxy has the targets that were sent
         self._credentials: dict[str, LockValue] = {}
-        self._ended: dict[str, int] = {}
-        self._is_blocked = self._is_lock_refused = False
-        self._first = live
+        self._old_lock_ids: dict[str, int] = {}  # of the locks that were replaced or removed
+        self._has_temporary_block = False  # pic blocks the host while its login changes
+        self._is_lock_refused = False  # the only request for a lock was answered with 403
+        self._original = live  # `_live` is read again for each further attempt
         self._locks_sent = 0
 
     def run(self, earlier: lag.Lag) -> lag.Lag:
@@ -112,39 +116,41 @@ class ResourceUpdate:
             self._access_pause = earlier.access
             self._route_pause = earlier.routes
         try:
-            self._attempts()
+            self._send_with_retries()
         except (GoneError, GivenUpError, NotInForceError):
             raise
         except PangolinError as error:
-            protected = "" if self._is_closed or not self._live.targets else self._protect(error)
-            if self._is_blocked:
-                protected = self._after_block()
-            if not protected:
+            outcome = ""
+            if self._live.targets and not self._is_tightened:
+                outcome = self._protect(error)
+            if self._has_temporary_block:
+                outcome = self._settle_temporary_block()
+            if not outcome:
                 raise
-            message = f"{error}. {protected}"
+            message = f"{error}. {outcome}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
         return lag.Lag(self._access_pause, self._route_pause)
 
-    def _after_block(self) -> str:
+    def _settle_temporary_block(self) -> str:
         """Lift the block if a new value of a lock was plainly refused, and say how it is."""
-        first = self._first
+        original = self._original
         wanted = self._wanted
         # A host that loses any other way in must not be opened with it again.
         is_rotation = (
-            first.locks
-            and first.locks.keys() == {name for name, stamp in wanted.locks.items() if stamp}
-            and bool(first.flag(SSO)) == wanted.sso
-            and not steps.leaves_a_backend(first, wanted)
+            original.locks
+            and original.locks.keys() == {name for name, stamp in wanted.locks.items() if stamp}
+            and bool(original.flag(SSO)) == wanted.sso
+            and not steps.leaves_a_backend(original, wanted)
         )
-        if self._is_lock_refused and is_rotation and not first.flag(BLOCK):
+        if self._is_lock_refused and is_rotation and not original.flag(BLOCK):
             with contextlib.suppress(PangolinError):
-                if self._reader.locks(first.id, wanted.host) == first.locks:
-                    self._update({BLOCK: False, "name": wanted.host})
-                    if self._reader.resource(first.id).flag(BLOCK) is False:
+                if self._reader.locks(original.id, wanted.host) == original.locks:
+                    self._send_update({BLOCK: False, "name": wanted.host})
+                    if self._reader.resource(original.id).flag(BLOCK) is False:
                         return "The host keeps its old login"
         return "The host stays blocked until a run has changed its login"
 
-    def _attempts(self) -> None:
+    def _send_with_retries(self) -> None:
         attempt = 0
         while True:
             try:
@@ -156,32 +162,36 @@ class ResourceUpdate:
                 self._sleep(backoff(self._reader.connection.timeouts, error, attempt))
             live = self._reader.live(self._live.id, self._wanted)
             if live is None:
-                raise GoneError(
-                    f"resource {self._live.id} of {self._wanted.host} was deleted during this run"
-                )
+                raise self._gone()
             self._live = live
+
+    def _gone(self) -> GoneError:
+        return GoneError(
+            f"resource {self._live.id} of {self._wanted.host} was deleted during this run"
+        )
 
     def _plan(self) -> Steps:
         live = self._live
         wanted = self._wanted
         # Without a target nothing is public, so every unknown switch can just be sent.
         unknown = readback.unknown(live, wanted) if live.targets or live.unread else ""
-        if problem := unknown or readback.beyond_policy(live, wanted):
+        problem = unknown or readback.beyond_policy(live, wanted)
+        if problem:
             raise invalid(problem)
-        change = steps.plan(live, self._own(), self._reader.dialect)
+        change = steps.plan(live, self._wanted_outside_policy(), self._reader.dialect)
         self._read_credentials(change)
         return change
 
     def _read_credentials(self, change: Steps) -> None:
         """Get the values of locks before anything is sent: without one, all stays as it is."""
-        read = self._wanted.credentials
+        read_value = self._wanted.credentials
         names = {step.lock for step in change.all if step.lock and step.body is None}
         for name in sorted(names - self._credentials.keys()):
-            if read is None:
+            if read_value is None:
                 raise invalid(f"pic has no value for the {name}")
-            self._credentials[name] = read(name, self._wanted.locks[name])
+            self._credentials[name] = read_value(name, self._wanted.locks[name])
 
-    def _own(self) -> Wanted:
+    def _wanted_outside_policy(self) -> Wanted:
         """Return what is wanted, without what a shared policy decides."""
         if self._live.policy is None:
             return self._wanted
@@ -195,28 +205,29 @@ class ResourceUpdate:
         moves = bool(change.new or change.old)
         if change.closes:
             self._is_unconfirmed = True
-            pause = _cached(change.tighten) if is_public else 0.0
+            pause = _cache_seconds(change.tighten) if is_public else 0.0
             self._access_pause = max(self._access_pause, pause)
-        wanted = replace(self._own(), block=True) if change.reopen else self._own()
-        self._steps(change.tighten)
+        wanted = self._wanted_outside_policy()
+        if change.reopen:
+            wanted = replace(wanted, block=True)
+        self._send_steps(change.tighten)
         if self._is_unconfirmed or self._is_new or change.is_blocked:
             self._confirm(wanted, is_final=not change.loosen)
-        self._is_closed = True
-        self._is_blocked = bool(change.reopen)
+        self._is_tightened = True
+        self._has_temporary_block = bool(change.reopen)
         if change.is_blocked:
             # A block that is there already may be as young as one of this run.
-            self._access_pause = self._pause(max(self._access_pause, lag.ACCESS))
+            self._pause(max(self._access_pause, lag.ACCESS))
+            self._access_pause = 0.0
         if moves:
-            self._access_pause = self._pause(self._access_pause)
+            self._pause(self._access_pause)
+            self._access_pause = 0.0
             self._route_pause = lag.ROUTES if is_public else 0.0
-            self._steps(change.new)
-            if change.wait_for_health:
-                self._wait_for_health({step.path for step in change.old})
-            self._steps(change.old)
-        self._open(change.loosen, wanted)
-        self._open(change.reopen, self._own())
+            self._change_targets(change)
+        self._loosen(change.loosen, wanted)
+        self._loosen(change.reopen, self._wanted_outside_policy())
         try:
-            self._steps(change.provider)
+            self._send_steps(change.provider)
         except RejectedError as error:
             raise PangolinError(
                 f"{error}. The host is protected as you asked, and only its sso-provider is not"
@@ -224,27 +235,34 @@ class ResourceUpdate:
                 kind=error.kind,
             ) from error
 
-    def _open(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
+    def _change_targets(self, change: Steps) -> None:
+        """Create and update targets, wait for their health if need be, and delete the old ones."""
+        self._send_steps(change.new)
+        if change.wait_for_health:
+            self._wait_for_health({step.path for step in change.old})
+        self._send_steps(change.old)
+
+    def _loosen(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
         if part:
-            self._route_pause = self._pause(self._route_pause)
+            self._pause(self._route_pause)
+            self._route_pause = 0.0
             self._is_unconfirmed = True
-            self._steps(part)
-            self._is_blocked &= wanted.block
+            self._send_steps(part)
+            if not wanted.block:
+                self._has_temporary_block = False
             self._confirm(wanted, is_final=True)
 
-    def _pause(self, seconds: float) -> float:
-        """Wait, and return what is left to wait."""
+    def _pause(self, seconds: float) -> None:
         if seconds:
             self._sleep(seconds)
-        return 0.0
 
-    def _steps(self, part: Sequence[WriteStep]) -> None:
+    def _send_steps(self, part: Sequence[WriteStep]) -> None:
         for step in part:
             if step.action == "updateResource":
-                self._update(step.body or {})
+                self._send_update(step.body or {})
                 continue
             if step.lock:
-                self._lock(step)
+                self._send_lock(step)
                 continue
             is_target = step.path.startswith("/target/")
             path = step.path if is_target else f"{self._reader.path(self._live.id)}{step.path}"
@@ -255,7 +273,7 @@ class ResourceUpdate:
                 if step.method != "DELETE":
                     raise
 
-    def _lock(self, step: WriteStep) -> None:
+    def _send_lock(self, step: WriteStep) -> None:
         name = step.lock
         path = f"{self._reader.path(self._live.id)}{step.path}"
         body = step.body or locks.body(name, self._credentials[name])
@@ -265,13 +283,14 @@ class ResourceUpdate:
         self._is_lock_refused = answer.status == 403 and self._locks_sent == 1
         answers.data(answers.wordless(answer), f"{step.method} {path}", step.action)
         if name in self._live.locks:
-            self._ended[name] = self._live.locks[name]
+            self._old_lock_ids[name] = self._live.locks[name]
         if step.body is None:
             # Another attempt must not end the sessions once more.
             self._wanted = replace(self._wanted, renewed=self._wanted.renewed - {name})
 
-    def _update(self, fields: Raw) -> None:
-        self._block_changes |= BLOCK in fields
+    def _send_update(self, fields: Raw) -> None:
+        if BLOCK in fields:
+            self._has_sent_block_field = True
         path = self._reader.path(self._live.id)
         policy = self._live.policy
         if policy is not None and _KEEPS_POLICY not in self._reader.dialect.update:
@@ -294,27 +313,29 @@ class ResourceUpdate:
         live = self._in_force(wanted)
         for error in live.unread.values():
             raise error
-        gaps = readback.gaps(live, wanted, self._ended, is_final=is_final)
+        gaps = readback.gaps(live, wanted, self._old_lock_ids, is_final=is_final)
         if gaps:
             raise self._not_in_force(gaps)
         self._is_unconfirmed = self._is_new = False
 
     def _in_force(self, wanted: Wanted) -> Live:
         """Read the list, which has the login of the proxy, and what else has been asked for."""
-        number = self._live.id
-        rows = self._rows()
-        if self._is_new and any(row.id < number for row in rows):
+        resource_id = self._live.id
+        rows = self._listed_rows()
+        if self._is_new and any(row.id < resource_id for row in rows):
             raise ConflictError(f"another resource has {wanted.host}", kind=FailureClass.INVALID)
-        row = next((row for row in rows if row.id == number), None)
-        parts = (wanted.rules, wanted.roles, wanted.users, wanted.emails)
-        needs_more = wanted.block or self._block_changes or any(it is not None for it in parts)
-        if row and not needs_more and row.sso is not None:
+        row = next((row for row in rows if row.id == resource_id), None)
+        lists = (wanted.rules, wanted.roles, wanted.users, wanted.emails)
+        needs_details = (
+            wanted.block or self._has_sent_block_field or any(it is not None for it in lists)
+        )
+        if row and not needs_details and row.sso is not None:
             fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
-            return Live(number, row.host, fields, locks=row.lock_ids)
-        live = reading.as_listed(self._reader.resource(number), rows)
+            return Live(resource_id, row.host, fields, locks=row.lock_ids)
+        live = reading.as_listed(self._reader.resource(resource_id), rows)
         return self._reader.with_access(live, wanted)
 
-    def _rows(self) -> Sequence[PublicResource]:
+    def _listed_rows(self) -> Sequence[PublicResource]:
         """Return what the list has at the host. One that was renamed gets its host back late."""
         rows = self._reader.at(self._wanted.host)
         found = self._live
@@ -324,10 +345,12 @@ class ResourceUpdate:
         return rows
 
     def _not_in_force(self, gaps: Sequence[readback.Mismatch]) -> NotInForceError:
-        fate = "It is not published"
-        if self._live.targets:
-            is_open = any(gap.opens for gap in gaps)
-            fate = self._switch_off() if is_open else "The host is not more open than you asked for"
+        if not self._live.targets:
+            fate = "It is not published"
+        elif any(gap.opens for gap in gaps):
+            fate = self._switch_off()
+        else:
+            fate = "The host is not more open than you asked for"
         texts = ", ".join(gap.text for gap in gaps)
         return NotInForceError(
             f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run"
@@ -340,11 +363,13 @@ class ResourceUpdate:
 
         To disable comes first: the list shows it, and the run that succeeds takes it back.
         """
-        for name, value, done in ((ENABLED, False, "disabled"), (BLOCK, True, "blocked")):
+        for switch, value, done in ((ENABLED, False, "disabled"), (BLOCK, True, "blocked")):
             with contextlib.suppress(PangolinError):
-                mark = {"name": naming.suspended(self._wanted.host)} if name == ENABLED else {}
-                self._update({name: value, **mark})
-                if self._reader.resource(self._live.id).flag(name) is value:
+                fields: dict[str, object] = {switch: value}
+                if switch == ENABLED:
+                    fields["name"] = naming.suspended(self._wanted.host)
+                self._send_update(fields)
+                if self._reader.resource(self._live.id).flag(switch) is value:
                     return (
                         f"pic has {done} the host, because it would be more open than you asked for"
                     )
@@ -357,11 +382,11 @@ class ResourceUpdate:
         """Send the block and the login by themselves, and say how that went; empty for none."""
         fields = steps.protection(self._live, self._wanted)
         if not fields:
-            return self._without_lock()
+            return self._missing_lock_warning()
         what = "block" if BLOCK in fields or ENABLED in fields else "login"
         try:
-            self._update(fields)
-            rows = self._rows()
+            self._send_update(fields)
+            rows = self._listed_rows()
             live = reading.as_listed(self._reader.resource(self._live.id), rows)
         except PangolinError as error:
             # The message begins with the first failure, and need not repeat it.
@@ -374,7 +399,7 @@ class ResourceUpdate:
             return f"Its {what} was sent"
         return f"Its {what} is not in force. {self._switch_off()}"
 
-    def _without_lock(self) -> str:
+    def _missing_lock_warning(self) -> str:
         """Say that a host has not got its first login, if that is a lock; else nothing."""
         live = self._live
         wanted = self._wanted
@@ -386,18 +411,19 @@ class ResourceUpdate:
         ):
             return ""
         with contextlib.suppress(PangolinError):
-            row = next((it for it in self._rows() if it.id == live.id), None)
+            row = next((it for it in self._listed_rows() if it.id == live.id), None)
             if row and not (row.locks or row.sso or row.whitelist):
                 return "The host still has no login"
         return ""
 
-    def _wait_for_health(self, old: set[str]) -> None:
+    def _wait_for_health(self, old_paths: set[str]) -> None:
         """Wait until the new targets are in the pool, because the old ones are about to go."""
         waited = 0.0
         while True:
             live = self._reader.live(self._live.id)
             rows = live.targets if live else ()
-            if targets.are_in_pool(row.fields for row in rows if f"/target/{row.id}" not in old):
+            staying = [row.fields for row in rows if f"/target/{row.id}" not in old_paths]
+            if targets.are_in_pool(staying):
                 return
             if waited >= self._reader.connection.timeouts.health:
                 raise invalid(
@@ -408,6 +434,6 @@ class ResourceUpdate:
             waited += _POLL
 
 
-def _cached(tighten: Sequence[WriteStep]) -> float:
+def _cache_seconds(tighten: Sequence[WriteStep]) -> float:
     """Return for how long the proxy may go on letting pass whom these requests keep out."""
-    return lag.MEMBERS if any(step.path in _MEMBERS for step in tighten) else lag.ACCESS
+    return lag.MEMBERS if any(step.path in _MEMBER_PATHS for step in tighten) else lag.ACCESS
