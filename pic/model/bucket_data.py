@@ -4,6 +4,9 @@ Each host has a key, whose value is a map in JSON, so that `kubectl get configma
 readable line for each host. A key that is no host name, `_bucket`, holds what is about the bucket
 itself. In a large bucket it also holds the long lists of all hosts, compressed together, since
 hosts share many of their rules.
+
+The register is pic's record of its hosts and DNS records, with one entry for each. A bucket is one
+of its up to 16 ConfigMaps, and the value of `_bucket` is called its head.
 """
 
 import base64
@@ -25,7 +28,11 @@ _PACKED = "packed"
 
 
 def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
-    """Return the data of a bucket with these entries."""
+    """Return the `data` of the ConfigMap for a bucket with these entries.
+
+    If the readable form takes more than half of what a ConfigMap holds, the emails and rules of all
+    hosts move into the head, compressed. They stay in place if `unpacked` would refuse their size.
+    """
     entries = sorted(entries, key=lambda it: it.host)
     readable = _config_map_data(_head_value(bucket), entries)
     if size(readable) <= _MOST_READABLE:
@@ -50,10 +57,12 @@ def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
 
 
 def unpacked(head: Raw) -> Raw:
-    """Return the parts of each host's access that the head of a bucket holds, by host.
+    """Return the emails and rules that `data` has compressed into a bucket's head, by host.
+
+    The result is empty if the head has none.
 
     Raises:
-        ValueError: They are damaged.
+        ValueError: The lists are damaged, or too long.
     """
     if _PACKED not in head:
         return {}
@@ -69,11 +78,15 @@ def unpacked(head: Raw) -> Raw:
 
 
 def size(content: Mapping[str, str]) -> int:
-    """Return the bytes of data, which is ASCII; unlike the API server, it counts the keys too."""
+    """Return the size of a ConfigMap's ASCII data in bytes, with keys, unlike the API server."""
     return sum(len(key) + len(value) for key, value in content.items())
 
 
 def _config_map_data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
+    """Return the keys and values of a ConfigMap: the head, and one line of JSON for each host.
+
+    A host's DNS records are in the host's value, under their type, such as `A`.
+    """
     values: dict[str, dict[str, object]] = {}
     for entry in entries:
         value = values.setdefault(entry.host, {})
@@ -82,34 +95,43 @@ def _config_map_data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
         else:
             record_type = entry.record.rpartition("/")[2]
             value[record_type] = _record_value(entry)
-    # The name of a port has a colon, which no key may have.
+    # The name of a port, such as `tcp:5432`, has a colon, which no key of a ConfigMap may have.
     by_key = {host.replace(":", "_"): encoded(value) for host, value in values.items()}
     return {HEAD: encoded(head), **by_key}
 
 
 def host_of(key: str) -> str:
-    """Return the host or the port that a key stands for."""
+    """Return the host or port that a key of the ConfigMap stands for: `tcp_22` is `tcp:22`."""
     port = key.replace("_", ":")
     return port if Port.named(port) else key
 
 
 def usual_name(namespace: str, source: str, host: str) -> str:
-    """Return the name of an object that its entry need not spell out."""
+    """Return the name that pic gives the object of a host. An entry stores only other names.
+
+    `source` is the kind and name of what asks for the host, such as `Ingress/web`.
+    """
     return names.object_name(namespace, source.partition("/")[2], host)
 
 
 def _head_value(bucket: Bucket) -> dict[str, object]:
+    """Return the fields that describe the bucket itself, under their stored keys."""
     return _without_empty(
         stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial, pihole=bucket.pihole
     )
 
 
 def _host_value(entry: HostEntry) -> dict[str, object]:
+    """Return the entry of a host as it is stored: its fields that are not empty, by JSON key.
+
+    `HostEntry` explains the fields, and `pic.snapshot.register` reads them back.
+    """
     usual = usual_name(entry.namespace, entry.source, entry.host)
     last_move = None
     if move := entry.last_move:
         last_move = {"namespace": move.namespace, "backends": " ".join(move.backends)}
-    # The namespace says that the value has a host, so it is there even if it is unknown.
+    # The key `namespace` tells a host's entry from a value with only DNS records. So it is written
+    # even if it is empty.
     return {"namespace": entry.namespace} | _without_empty(
         name="" if entry.name == usual else entry.name,
         source=entry.source,
@@ -140,6 +162,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
 
 
 def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
+    """Return, in stored form, what pic last saw at a host's ingress controller or Gateway."""
     return _without_empty(
         address=proxy.address,
         logins=proxy.logins,
@@ -154,6 +177,7 @@ def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
 
 
 def _record_value(entry: RecordEntry) -> dict[str, object]:
+    """Return the entry of a DNS record as it is stored: its fields that are not empty."""
     return _without_empty(
         ip=entry.ip,
         proxy=entry.proxy,
@@ -168,9 +192,10 @@ def _record_value(entry: RecordEntry) -> dict[str, object]:
 
 
 def _without_empty(**fields: object) -> dict[str, object]:
+    """Return the fields that are not empty, zero or false, to save room in the ConfigMap."""
     return {name: value for name, value in fields.items() if value}
 
 
 def encoded(value: Mapping[str, object]) -> str:
-    """Return a value of the data."""
+    """Return a map as compact JSON, as each value of the ConfigMap is written."""
     return json.dumps(value, separators=(",", ":"))

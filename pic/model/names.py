@@ -16,10 +16,12 @@ if TYPE_CHECKING:
     from publicsuffixlist import PublicSuffixList
 
 STACK_LABEL = "pic.ingress.k8s.io/stack"
-# Stacks with the same name have different ids. Objects of earlier releases do not have this label.
+# Stacks with the same name have different ids. Objects of the first release, before 0.1.0, do not
+# have this label.
 STACK_ID_LABEL = "pic.ingress.k8s.io/stack-id"
 BUCKET_LABEL = "pic.ingress.k8s.io/bucket"
-# What a watcher publishes, and what it is given. The value of each label is the stack's name.
+# These label the status that a watcher publishes, and the approvals that it is given. The value of
+# each label is the stack's name.
 STATUS_LABEL = "pic.ingress.k8s.io/status"
 APPROVAL_LABEL = "pic.ingress.k8s.io/approval"
 BUCKET_TYPE = "kubernetes:core/v1:ConfigMap"
@@ -42,7 +44,7 @@ SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 INGRESS = "Ingress"
 HTTP_ROUTE = "HTTPRoute"
 GATEWAY = "Gateway"
-# It asks for ports, where the others ask for hosts.
+# A Service asks for public ports, where the other kinds ask for hosts.
 SERVICE = "Service"
 # The end of the name that a review of files gives the Service which a Gateway will get.
 ASSUMED_SERVICE = "-assumed-service"
@@ -50,7 +52,7 @@ POD = "Pod"
 GATEWAY_API = "gateway.networking.k8s.io"
 # The kinds that ask for hosts. Kubernetes deletes our objects together with them.
 SOURCE_KINDS = (INGRESS, HTTP_ROUTE)
-# With the kind of which only some objects are sources: a Service that lists ports.
+# The kinds that ask for hosts or ports. Of the Services, only those that list public ports do.
 ASKING_KINDS = (*SOURCE_KINDS, SERVICE)
 
 LONGEST_NAME = 253
@@ -96,13 +98,18 @@ def label_value(text: str) -> str:
     return f"{prefix.strip('-_.') or 'x'}-{_short_hash(text)}"
 
 
+# For namespaces and the stack, whose few values repeat in the labels of all objects.
 _cached_label_value = lru_cache(maxsize=256)(label_value)
 
 
 def labels(
     stack: str, namespace: str, ingress: str, uid: str, stack_id: str = ""
 ) -> dict[str, str]:
-    """Return the labels of an object of ours; the one of the stack id only if there is an id."""
+    """Return the labels of an object that pic makes, which name its stack and its Ingress.
+
+    `ingress` and `uid` are the name and uid of the object that asks for the host. The label with
+    the stack's id is left out if the stack has none.
+    """
     return {
         NAME_LABEL: label_value(ingress),
         NAMESPACE_LABEL: _cached_label_value(namespace),
@@ -120,19 +127,24 @@ def api_version(kind: str) -> str:
 
 
 def source_key(kind: str, namespace: str, name: str) -> tuple[str, str]:
-    """Return a key that tells an Ingress from a route of the same name."""
+    """Return the key of an object that asks for hosts or ports, unique across kinds.
+
+    The Ingress shop/web has `("shop", "web")`, and the HTTPRoute has `("shop", "HTTPRoute/web")`.
+    """
     if kind == INGRESS:
         return namespace, name
     return namespace, f"{kind}/{name}"
 
 
 def is_port_list(key: object) -> bool:
-    """Say whether a key is the annotation `tcp-ports` or `udp-ports`, or a slip of one."""
+    """Say whether a key is the annotation `tcp-ports` or `udp-ports`, or a misspelling of one."""
     return isinstance(key, str) and _PORT_LIST.fullmatch(key) is not None
 
 
 def register_name(stack: str, bucket: str) -> str:
     """Return the name of the ConfigMap of a bucket: `pic-<stack>-<bucket>`.
+
+    A bucket is one part of the register, in which a stack remembers its hosts.
 
     Args:
         stack: The name of the stack, or the value of its label.
@@ -142,7 +154,10 @@ def register_name(stack: str, bucket: str) -> str:
 
 
 def name_of_stack(stack: str, part: str) -> str:
-    """Return the name of an object that a stack has for itself: `pic-<stack>-<part>`."""
+    """Return the name of a stack's own object, such as a ConfigMap: `pic-<stack>-<part>`.
+
+    A stack name that is not legal in Kubernetes is replaced by its hash, and a long one is cut.
+    """
     tail = f"-{part}"
     legal = stack if is_object_name(stack) else _short_hash(stack)
     return f"pic-{legal}"[: LONGEST_NAME - len(tail)].rstrip(".-") + tail
@@ -158,7 +173,7 @@ def _short_hash(text: str) -> str:
 
 
 def bucket_name(digit: str) -> str:
-    """Return the Pulumi name of the ConfigMap of a bucket."""
+    """Return the name in Pulumi of the register's ConfigMap with a hexadecimal digit."""
     return f"register-{digit}"
 
 
@@ -192,13 +207,17 @@ def normalise(text: str) -> str:
         host = _to_ascii(host)
     host = host.removesuffix(".")
     if problem := _problem(host):
-        # The likely cause: a variable may contain a colon, and looks like an IPv6 address then.
+        # A template variable that nobody has filled in is the likelier cause, so it is named first.
+        # It may contain a colon, for example, which would otherwise be reported.
         raise UnusableHostError(not_filled_in(text) or problem)
     return host
 
 
 def normalised(host: str) -> str:
-    """Return the public host of a rule; as written, but not too long, if it cannot become one."""
+    """Return the normal form of a host, like `normalise`, but never raise.
+
+    Text that is not a host name is returned as it is written, cut to 253 characters.
+    """
     try:
         return normalise(host)
     except UnusableHostError:
@@ -222,6 +241,11 @@ def public(text: str) -> str:
 
 
 def _to_ascii(host: str) -> str:
+    """Return a host in IDNA's ASCII form: `bücher.example` becomes `xn--bcher-kva.example`.
+
+    Raises:
+        UnusableHostError: IDNA does not allow the name.
+    """
     import idna  # noqa: PLC0415 - few hosts need it
 
     try:
@@ -250,6 +274,7 @@ def _problem(host: str) -> str:
 
 
 def _is_address(host: str) -> bool:
+    """Say whether a host is an IP address, or a name that browsers would take for one."""
     try:
         ipaddress.ip_address(host.strip("[]"))
     except ValueError:
@@ -259,6 +284,10 @@ def _is_address(host: str) -> bool:
 
 
 def _label_problem(host: str) -> str:
+    """Return why a host does not match `_HOST_SYNTAX`: a bad label, or else a bad character.
+
+    A label here is a part of the name between dots.
+    """
     for label in host.split("."):
         if not label:
             return "it contains an empty label"
@@ -300,6 +329,7 @@ def registrable(host: str) -> str:
 
 @lru_cache(maxsize=1)
 def _suffixes() -> "PublicSuffixList":
+    """Return the Public Suffix List, which says that `co.uk` is a suffix, for example."""
     # The list is parsed only if a host needs it: one below a verified domain does not.
     from publicsuffixlist import PublicSuffixList  # noqa: PLC0415
 

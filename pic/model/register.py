@@ -5,6 +5,12 @@ namespace where only the platform team may write, so it also says who had a host
 (docs/safety.md).
 
 Times are text in RFC 3339 and UTC, as the API server writes them, so they sort and compare as text.
+
+The register has one entry for each host and DNS record, spread over up to 16 ConfigMaps, the
+buckets. A source is an Ingress, an HTTPRoute or a Service that asks for a host. The guard is the
+step of planning that holds a risky change until a user approves it. A proxy is an ingress
+controller or a Gateway that is the backend of a whole host, and a filter is a login, an address
+list or a plugin in front of one of its routes.
 """
 
 import hashlib
@@ -25,8 +31,9 @@ from pic.model.published import Known
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
-# The marks of an entry whose source has not arrived since a rebuild. With the first, pic has only
-# found the host or the record with its marker. With the second, the entry is from the old cluster.
+# Flags in the field `held` of an entry whose source has not arrived since a cluster was rebuilt.
+# `INFERRED`: pic knows the host or record only by the stack's marker in Pangolin or Pi-hole.
+# `AWAITED`: the entry is from the old cluster.
 INFERRED = "inferred"
 AWAITED = "awaited"
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
@@ -54,7 +61,7 @@ class LastMove:
 
     Attributes:
         namespace: The namespace that had the host.
-        backends: The backends that the move ends, each as `address:port`.
+        backends: The old backends that the move removes, each as `address:port`.
     """
 
     namespace: str
@@ -66,7 +73,7 @@ class PassedFilter(NamedTuple):
 
     Attributes:
         kind: A `FilterKind`, or `unread`.
-        marks: Those of the routes that have it.
+        marks: Short hashes that identify the routes with this filter.
     """
 
     name: str
@@ -78,10 +85,13 @@ class PassedFilter(NamedTuple):
 class ProxyEntry:
     """What pic last saw at the proxy that a host leads to.
 
+    A mark is a short hash that stands for a route or the like, since the register has little room.
+    A stranger is a visitor without credentials.
+
     Attributes:
         address: The proxy's Service and port.
         logins: The names of the logins in front of the host's routes.
-        filters: The same for address lists and unknown filters.
+        filters: The names of the address lists and unknown filters in front of them.
         public: A mark for each route that strangers reached, each unapproved filter that they
             passed, and each kind that pic could not list.
         sources: A mark for each route that has asked for the host, as long as it is served there.
@@ -117,7 +127,7 @@ class HostEntry(HostOrPort):
         gone_by: Who removed or closed it; None while it is exposed.
         spec_hash: A hash of the deployed backends and access, which Pangolin's list does not show.
             It is empty for an object of an operator.
-        access: What pic has set of access as code.
+        access: The roles, users, rules, passwords and the like that pic has set.
         tenants: The namespaces that own it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
         role_ids: The id of each role in `access`, since names can change; empty if unknown.
@@ -126,12 +136,13 @@ class HostEntry(HostOrPort):
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
-        shared: A token for each thing at its proxy that someone has approved.
+        shared: The routes and filters at its proxy that a user has approved, each as a short text
+            such as `apps/shop@hash`.
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
-        held: A mark for each kind of change that a limit holds, and `INFERRED` or `AWAITED`
-            (`guard.hold_marks`).
-        proxy: None if it leads to no proxy, or an earlier release has written the entry.
+        held: A flag for each kind of change that a limit holds, such as `weakened:5`, and
+            `INFERRED` or `AWAITED` (`guard.hold_marks`).
+        proxy: None if it leads to no proxy, or a release before 0.3.0 has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
             annotation `sso`. Only the words of a hold depend on it.
         closed: When pic blocked the host in place of deleting it; empty if it has not. The entry
@@ -170,23 +181,24 @@ class HostEntry(HostOrPort):
 
     @property
     def has_left(self) -> bool:
-        """Whether it is gone only in that Pangolin had no resource of ours for it any more.
+        """Whether the host is gone only because Pangolin no longer has a resource of ours for it.
 
-        Someone may have deleted the resource, or have taken it back and kept it online.
+        Someone may have deleted the resource, or have taken it back from pic and kept it online.
         """
         # An entry with a hash is a host of the Integration API, which Kubernetes cannot delete.
         return self.gone_by is GoneBy.KUBERNETES and bool(self.spec_hash)
 
     @property
     def is_blocked_by_guard(self) -> bool:
-        """Whether pic blocks the host during a hold. `block_access` does not have that block."""
+        """Whether pic itself blocks the host during a hold. `block_access` omits that block."""
         return self.withheld or bool(self.closed)
 
     @property
     def own_rules(self) -> tuple[AccessRule, ...] | None:
         """The rules that pic has set; None if it manages none.
 
-        A hold declares the denials from the dashboard too, and notes those in `unmanaged`.
+        During a hold, `access` also has the `deny` rules that someone added in Pangolin's
+        dashboard. `unmanaged` lists those, so they can be left out.
         """
         if self.access.rules is None:
             return None
@@ -194,12 +206,12 @@ class HostEntry(HostOrPort):
 
     @property
     def declared(self) -> AccessPolicy:
-        """Who gets in by what pic has set."""
+        """The access policy that pic has set: `access`, the login and the block."""
         return declared(self.access, sso=self.sso, blocked=self.block_access)
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who got in, also by what others had set."""
+        """The host's whole access policy: what pic has set, plus the protection set by others."""
         others = self.unmanaged
         sso = self.sso or others.sso
         blocked = self.block_access or others.blocked
@@ -208,12 +220,12 @@ class HostEntry(HostOrPort):
 
     @property
     def key(self) -> tuple[str, str]:
-        """Namespace and name of its PangolinResource."""
+        """The namespace and the name of the host's PangolinResource."""
         return self.namespace, self.name
 
     @property
     def owners(self) -> tuple[str, ...]:
-        """The namespaces that own it; empty if pic knows only where its object is."""
+        """The namespaces that own the host; empty if pic knows only where its object is."""
         if self.tenants:
             return self.tenants
         # The object of a host behind a Gateway is in the Gateway's namespace, whoever owns it.
@@ -227,11 +239,14 @@ class HostEntry(HostOrPort):
 
     @property
     def owners_in_words(self) -> str:
-        """What a report calls its owners."""
+        """The host's owners as a report names them, such as "blog and shop"."""
         return " and ".join(self.tenants) or self.namespace or "an unknown namespace"
 
     def passes_to(self, namespaces: Collection[str]) -> bool:
-        """Say whether it would lose all its known owners if only some namespaces had it."""
+        """Say whether the host has known owners, and none of them is among `namespaces`.
+
+        Giving the host to `namespaces` would then take it away from all its owners.
+        """
         owners = self.owners
         return bool(owners) and not any(it in namespaces for it in owners)
 
@@ -319,7 +334,7 @@ class Register:
 
     @property
     def parts(self) -> tuple[str, ...]:
-        """The digits of its ConfigMaps that could be read."""
+        """The digits of the buckets that were read, and `ORGANISATION` if `known` is set."""
         if self.known:
             return (*self.buckets, ORGANISATION)
         return tuple(self.buckets)
@@ -340,13 +355,13 @@ class Register:
 
 @frozen
 class StateMemory:
-    """What the engine's state knows of the last deployment.
+    """What Pulumi's state knows of the last deployment.
 
     Attributes:
         serials: The serial of each bucket that the last deployment wrote, by its digit.
         carried: The whole entries of the buckets that the register lacks, or has in an older form.
         moving: The digits of the buckets that the state has in another namespace.
-        of_old_cluster: The digits of those that it has from another cluster.
+        of_old_cluster: The digits of the buckets that the state has from another cluster.
     """
 
     hosts: tuple[HostEntry, ...] = ()
@@ -364,18 +379,18 @@ def bucket_of(host: str) -> str:
 
 
 def expired(gone: str, now: str, age: timedelta) -> bool:
-    """Say whether something has been gone for at least that long.
+    """Say whether a host or record has been gone for at least `age`.
 
     Args:
-        gone: When it went; empty if it has not gone.
+        gone: When it was removed; empty if it still exists.
         now: The time of the API server; empty if it is unknown, and then nothing expires.
-        age: How long it is remembered.
+        age: How long pic remembers it.
     """
     return bool(gone and now) and moment(gone) + age <= moment(now)
 
 
 def moment(text: str) -> datetime:
-    """Return the time that a text in RFC 3339 names; the earliest one if it names none."""
+    """Parse a time in RFC 3339. Empty or invalid text gives the earliest possible time."""
     try:
         time = datetime.fromisoformat(text)
     except ValueError:

@@ -4,10 +4,10 @@ from typing import Self
 
 
 class ResourceId(int):
-    """The id of a public or a private resource, made of its stored form.
+    """The id of a public or a private resource in Pangolin, as one integer.
 
-    Pangolin counts the two kinds apart, so the stored form of a private one is its negated number.
-    Only this class knows that. It is an `int` so that it sorts, hashes and is written as that form.
+    Pangolin numbers the two kinds separately, so pic stores the id of a private resource negated.
+    Only this class knows that. It is an `int`, so it sorts, hashes and is written as that integer.
     """
 
     __slots__ = ()
@@ -19,12 +19,12 @@ class ResourceId(int):
 
     @property
     def number(self) -> int:
-        """What Pangolin knows it by, among the resources of its kind."""
+        """The id that Pangolin uses, which is unique only among resources of the same kind."""
         return abs(self)
 
     @property
     def private(self) -> bool:
-        """Whether only Pangolin's clients reach the resource."""
+        """Whether only users of Pangolin's VPN client reach the resource."""
         return self < 0
 
     @property
@@ -33,5 +33,5 @@ class ResourceId(int):
         return self > 0
 
 
-# Of what is not in Pangolin itself. It is the only id that counts as false.
+# The id of a host that pic has not read from Pangolin itself. It is the only id that is false.
 NO_ID = ResourceId(0)

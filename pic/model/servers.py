@@ -23,7 +23,7 @@ class Server(StrEnum):
 
     @property
     def words(self) -> str:
-        """What a message calls it."""
+        """The name of the server in a message."""
         match self:
             case Server.PANGOLIN:
                 return "Pangolin's API"
@@ -48,5 +48,9 @@ def name_in(address: str) -> str:
 
 
 def key_of(name: str) -> str:
-    """Return what stands for a name in a snapshot, which everyone who sees a review may read."""
+    """Return the hash by which a snapshot names a server's host.
+
+    Everyone who sees the review of a pull request may read the snapshot file, so the file does not
+    spell out the name.
+    """
     return hashlib.sha256(name.encode()).hexdigest()[:32]

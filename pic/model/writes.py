@@ -1,7 +1,11 @@
-"""Defines the record of writes: which entries of the register are not yet a fact. No I/O.
+"""Defines the record of writes, which names the hosts whose last write is unconfirmed. No I/O.
 
-pic writes the register before the hosts. Until the engine has written a host, its entry only says
-what pic meant to do, and no longer names what that write was to end.
+pic writes the register, its record with one entry for each host, before it writes the hosts. Until
+Pulumi has written a host, the entry only says what pic meant to do. If that write was to remove a
+password and failed, the entry no longer names the password. So this record keeps the parts of the
+access that the write was to remove, each with an empty value.
+
+A lock is a password, a PIN or basic authentication.
 """
 
 import contextlib
@@ -15,20 +19,22 @@ from pic.model import access
 from pic.model.access import NO_ACCESS, Access
 from pic.model.resource_id import ResourceId
 
-# Earlier releases put it after the name of a host whose change had begun, among the failures.
+# Release 0.2.0 had no record of writes. It listed a host whose update had begun among the failed
+# changes, with this suffix after its name.
 BEGUN = "/unconfirmed"
-# Begins the form of an entry whose write the record does not have. It is the form of no plan.
+# Begins the `spec_hash` of an entry whose unconfirmed write is missing from the record of writes.
+# No real hash begins like this, so the entry matches no plan.
 _UNCONFIRMED_PREFIX = "2-unnoted"
 
 
 @frozen
 class Writes:
-    """What one stack has begun to write, and what Pangolin made of the locks that it wrote.
+    """The unconfirmed writes of one stack, and the ids that Pangolin gave to its locks.
 
     Attributes:
-        unconfirmed: The hosts whose last write no run has seen to its end. Each has an empty value
-            for the parts of its access that this write ends.
-        is_all: Whether they were too many to name, so that every host counts as one of them.
+        unconfirmed: The hosts whose last write no run has seen complete. Each has an empty value
+            for the parts of its access that this write removes.
+        is_all: Whether those hosts were too many to name, so that every host counts as unconfirmed.
         lock_ids: The id of each lock as pic wrote it, by the id of its resource.
         is_stored: Whether the cluster has all of this; if not, some of it is from the state.
     """
@@ -39,7 +45,11 @@ class Writes:
     is_stored: bool = True
 
     def with_failed(self, names: Iterable[str]) -> "Writes":
-        """Return the same, and the hosts among some changes that have failed or begun."""
+        """Return a copy in which the hosts of failed changes count as unconfirmed too.
+
+        `names` are the names of the failed changes. One with a slash, such as the DNS record
+        `wiki.example.com/A`, is not a host and is skipped.
+        """
         hosts = (name.removesuffix(BEGUN) for name in names)
         failed = {host: NO_ACCESS for host in hosts if "/" not in host}
         return replace(self, unconfirmed={**failed, **self.unconfirmed}) if failed else self
@@ -49,7 +59,11 @@ NO_WRITES = Writes()
 
 
 def hash_marking_unconfirmed(ended: Access) -> str:
-    """Return the form by which an entry itself says that it is unconfirmed, and what it ends."""
+    """Return a `spec_hash` by which a host's entry itself says that its write is unconfirmed.
+
+    pic uses it if it cannot store the record of writes. `ended` has the parts of the access that
+    the write is to remove. They follow the prefix as JSON, and `ended_by` reads them back.
+    """
     parts = access.as_json(ended)
     if not parts:
         return _UNCONFIRMED_PREFIX
@@ -57,7 +71,11 @@ def hash_marking_unconfirmed(ended: Access) -> str:
 
 
 def ended_by(form: str) -> Access | None:
-    """Return what such a form ends; None for any other form."""
+    """Return the access that an unconfirmed write was to remove, from an entry's `spec_hash`.
+
+    `form` is that `spec_hash`. The result is None unless `hash_marking_unconfirmed` made it. If its
+    JSON is missing or damaged, the write is unconfirmed but removes nothing.
+    """
     if not form.startswith(_UNCONFIRMED_PREFIX):
         return None
     with contextlib.suppress(MalformedError, ValueError):
@@ -67,9 +85,11 @@ def ended_by(form: str) -> Access | None:
 
 
 def only_empty(parts: Mapping[str, object]) -> Access:
-    """Return the parts of an access in JSON that are empty. So the record can never grant any.
+    """Parse an access from JSON, and keep only its empty parts, which stand for removals.
+
+    So even an edited record of writes can never grant access.
 
     Raises:
-        MalformedError: A list is none.
+        MalformedError: A part that must be a list has another type.
     """
     return access.from_json({name: value for name, value in parts.items() if not value})

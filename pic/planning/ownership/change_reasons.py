@@ -2,6 +2,11 @@
 
 The reason comes from the source that the live object names as its owner: that source is gone, is
 ignored, does not get the host, or no longer asks for it.
+
+A source is an Ingress, an HTTPRoute or a Service that asks for a host or port. An entry is what the
+register, pic's record in ConfigMaps, remembers of a host or DNS record. During a hold, a risky
+change waits for an approval. The `tenants` of a host behind a Gateway are the namespaces that own
+it.
 """
 
 from collections import defaultdict
@@ -37,7 +42,12 @@ def of_hosts(
 
 
 def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) -> dict[str, Cause]:
-    """Return why hosts lose their login or their block, and which routes open a new one."""
+    """Return, by host, the cause that a report gives if the host ends up without a protection.
+
+    For a live host that loses its login or its block, the cause names the annotation that is
+    missing or switched off. For a new host behind a Gateway, it names the routes that ask for the
+    host.
+    """
     hosts = {resource.host: resource for resource in desired.resources}
     lost: dict[str, set[str]] = defaultdict(set)
     # An object that is `going`, which means being deleted, still shows what the host had.
@@ -49,7 +59,8 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
         entry = request.memory.entry(live.host)
         if http.sso and not resource.spec.http.sso:
             lost[live.host].add(SSO)
-        # No annotation has asked for the block that pic sets during a hold.
+        # pic itself may block a host during a hold. No annotation has asked for that block, so
+        # none can be named when it ends.
         is_for_hold = entry and entry.is_blocked_by_guard and not entry.block_access
         if http.block_access and not (is_for_hold or resource.spec.http.block_access):
             lost[live.host].add(BLOCK)
@@ -69,7 +80,7 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
 
 
 def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
-    """Return why each live DNS record of this stack is not desired, by host and family."""
+    """Return why each live DNS record of this stack is not desired, by host and IP family."""
     ids = set(map(record_id, desired.records))
     reasons = _RemovalReasons(request, ignored={}, refusals=by_source(desired.refused_records))
     return {
@@ -110,7 +121,7 @@ class _RemovalReasons:
     ) -> None:
         self._snapshot = request.snapshot
         self._settings = request.settings
-        # By source: why pic ignores all of it, and why pic refuses single hosts of it.
+        # Both are keyed by source: why pic ignores a whole source, and why it refuses single hosts.
         self._ignored = ignored
         self._refusals = refusals
         self._ingresses = request.snapshot.sources_by_key()
@@ -141,7 +152,7 @@ class _RemovalReasons:
         return self._unlisted_namespace(entry.namespace) or self._of_source(about, change)
 
     def _unlisted_namespace(self, namespace: str) -> Cause | None:
-        """Return the cause "`pic:namespaces` does not list it"; None if pic reads the namespace."""
+        """Return the cause that `pic:namespaces` leaves a namespace out; None if pic reads it."""
         if not self._settings.namespaces or namespace in self._settings.namespaces:
             return None
         return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
@@ -187,7 +198,11 @@ class _RemovalReasons:
 
 
 def with_routes(resource: Resource, desired: Desired, sources: Mapping[Key, Ingress]) -> Resource:
-    """Return a host behind a Gateway with its routes as owners, so that a message names those."""
+    """Return a host behind a Gateway with its routes as owners, so that a message names those.
+
+    The plan names the Gateway as the owner of such a host, but users edit the HTTPRoutes. Any other
+    host is returned as it is.
+    """
     if all(it.kind != names.GATEWAY for it in resource.owners):
         return resource
     named = desired.behind_proxy.get(resource.host, ())
@@ -241,7 +256,7 @@ def dropped(
     if owner is None:
         return ""
     if serialise.is_of_old_release(entry.spec_hash):
-        # An old release wrote this entry. It left Pangolin's default login on at new hosts, so the
+        # Release 0.1.0 wrote this entry. It left Pangolin's default login on at new hosts, so the
         # login may never have had an annotation.
         return ""
     ingress = ingresses.get(owner.about.key)
@@ -253,7 +268,7 @@ def dropped(
         return ""
     if any(_has_annotation(ingress, it) for it in lost_names):
         return ""
-    # The entry proves that a lock, a role or a user had an annotation.
+    # Roles or users in the entry prove that the Ingress had `sso-roles` or `sso-users`.
     members_by_annotation = zip(annotations.MEMBERS, (access.roles, access.users), strict=True)
     members = [name for name, listed in members_by_annotation if listed]
     if SSO in lost_names and members:
@@ -280,8 +295,9 @@ def _has_annotation(source: Ingress, name: str) -> bool:
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return the reason for a lost login, with a hint if the login may be Pangolin's default.
 
-    An old release left that default on at the hosts that it created through the Integration API.
-    The format of `spec_hash` shows whether that release wrote the entry.
+    Release 0.1.0 left that default on at the hosts that it created through the Integration API.
+    The format of `spec_hash` shows whether that release wrote the entry, and `is_observed` that the
+    host was read through that API.
     """
     if live is None or not live.is_observed or not serialise.is_of_old_release(entry.spec_hash):
         return reason

@@ -4,6 +4,9 @@ The stack whose register entry is the oldest keeps it, and of two with equal tim
 name sorts first. Every stack reads the same registers, so all of them come to one result without
 talking to each other. The loser removes its copy in its next run, which counts towards no limit.
 The host then has the access that the winner asks for: both stacks warn, and nothing is held.
+
+An entry is what a stack's register, its record in ConfigMaps, remembers of a host or DNS record. It
+has the time `since` at which the stack got the name, and the time `gone` once it is removed.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -66,7 +69,8 @@ def current(
     # A stack that has lost marks its entry as gone first, and its deletion may then have failed.
     if own is None or (own.gone and not lost_conflict(own)):
         return None
-    # A damaged entry has no time, so it cannot win.
+    # A damaged entry has no time, so it cannot win. Nor can the entry of a stack that may deploy to
+    # another Pangolin (`is_same_target`).
     other = holder(it for it in others if it.is_same_target and it.entry.since and is_live(it))
     if other is None:
         return None

@@ -1,6 +1,8 @@
 """Tells by the register whether someone has edited a host in Pangolin. No I/O.
 
-A kept or held host is planned as it is live, so its plan cannot show that.
+A host whose Ingress is broken, or whose change waits for an approval, is planned as it is live. So
+its plan cannot show an edit. The host's entry in the register, pic's record of what it has
+deployed, can. "Targets" is Pangolin's word for the backends of a host.
 """
 
 from dataclasses import replace

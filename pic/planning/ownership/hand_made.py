@@ -2,6 +2,10 @@
 
 That is any access from the dashboard, a share link, and a header that no annotation gives. pic
 tells these from its own work by the host's entry in the register.
+
+The register is pic's record of what it has set for each host. A lock is a password, a PIN or basic
+authentication. During a hold, a risky change waits for an approval, and the host is planned as it
+is live. A withheld host is blocked or unpublished for as long as its hold lasts.
 """
 
 from collections.abc import Iterable, Sequence
@@ -25,6 +29,7 @@ def in_words(live: LiveResource, memory: Memory) -> list[str]:
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
         words.append("its whitelist")
+    # `access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
     own = entry.access.filled_from(memory.access_to_clear(live.host))
     return words + _headers_in_words(live.headers, own)
 
@@ -33,7 +38,7 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     """Return the part of a resource's access that pic has not set.
 
     For example, pic has set the role Devs, and the resource has Devs, Ops and a password. The
-    result then has the role Ops and the password. What the key may not list is left out.
+    result then has the role Ops and the password. Parts that the API key may not list are left out.
     """
     entry = _entry(live, memory)
     live_policy = live.policy
@@ -68,7 +73,11 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
 
 
 def _entry(live: LiveResource, memory: Memory) -> HostEntry:
-    """Return what pic has set. An expired entry counts, since a deletion may have failed."""
+    """Return the entry that says what pic has set for a live host.
+
+    An expired entry counts, since a deletion may have failed. Without any entry, one is made from
+    the live host, so its login and its access count as pic's.
+    """
     return memory.register.hosts.get(live.host) or entry_of_live(live)
 
 
@@ -78,7 +87,10 @@ def _without(values: Iterable[object], own: Sequence[object]) -> tuple[object, .
 
 
 def _headers_in_words(live: HeaderNames, own: Access) -> list[str]:
-    """Return the words for the headers that pic has not set."""
+    """Return phrases for the live headers that pic has not set, such as "its Host header".
+
+    `own` has the headers that pic has set. A phrase names headers, but never their values.
+    """
     words = []
     for noun, names, own_lines in (
         ("request headers", live.request, own.headers),

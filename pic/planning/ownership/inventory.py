@@ -1,4 +1,10 @@
-"""Looks up live objects by host or owner, and turns a live object into its own declaration."""
+"""Looks up live objects by host or owner, and turns a live object into its own declaration.
+
+A live object is a PangolinResource in the cluster, or a resource in Pangolin itself. A source is an
+Ingress, an HTTPRoute or a Service that asks for a host. The register is pic's record of its hosts,
+with one entry for each. To take over or adopt an object means to manage it from now on, instead of
+creating a new one.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -114,7 +120,7 @@ class Inventory:
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def is_confirmed(self, host: str) -> bool:
-        """Say whether the last write of a host is known to be complete."""
+        """Say whether pic's last write of a host to Pangolin is known to be complete."""
         return self._memory.is_confirmed(host)
 
     def access_to_clear(self, host: str) -> Access:
@@ -264,7 +270,8 @@ def _sorted_by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResou
 def live_form(live: LiveResource) -> Resource:
     """Return the resource that declares a live object exactly as it is.
 
-    `held` marks the resource as kept, and `adopts` says that its object exists already.
+    Pulumi deletes whatever a program leaves out, so a host that must not change is declared in this
+    form. `held` marks the resource as such, and `adopts` says that its object exists already.
     """
     return Resource(
         host=live.host,
@@ -279,7 +286,7 @@ def live_form(live: LiveResource) -> Resource:
 
 
 def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
-    """Report the objects of ours that lost their labels, which the plan sets again."""
+    """Return a notice for each object of ours that lost its labels, which the plan sets again."""
     return [
         Notice(
             Reason.LABELS_REPAIRED,
@@ -293,7 +300,7 @@ def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> li
 
 
 def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
-    """Report the objects of the stack in `pic:adoptFrom` that the plan does not take over."""
+    """Return a notice for each object of the stack in `pic:adoptFrom` that is not taken over."""
     planned = {resource.key for resource in plan}
     return [
         Notice(

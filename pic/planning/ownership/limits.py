@@ -1,4 +1,8 @@
-"""Derives the guard's limits from the settings, with defaults that depend on `pic:tenants`."""
+"""Derives the guard's limits from the settings, with defaults that depend on `pic:tenants`.
+
+The guard is the step of planning that holds risky changes until a user approves them. `pic:tenants`
+says whether one team owns all namespaces, in which case the defaults are laxer.
+"""
 
 import math
 from datetime import timedelta
@@ -41,7 +45,8 @@ class Limits:
     def removals(self, count: int) -> int:
         """Return how many of `count` hosts pic may remove within `pic:removalWindow`.
 
-        With few hosts the share alone would round down to no removal at all.
+        That is the share `pic:maxRemovalRatio`, but at least `pic:maxRemovals`. With few hosts, the
+        share alone would round down to no removal at all.
         """
         return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
 
@@ -66,7 +71,8 @@ class Limits:
     def is_of_preview(self, entry: AnyEntry) -> bool:
         """Say whether only preview environments own a host or a record.
 
-        Those are the namespaces that match `pic:ephemeral`.
+        Those are the namespaces that match `pic:ephemeral`. A host behind a Gateway is owned by the
+        namespaces in `tenants`, and anything else by the namespace of its entry in the register.
         """
         tenants = entry.tenants if isinstance(entry, HostEntry) else ()
         return all(map(self.is_ephemeral, tenants or (entry.namespace,)))

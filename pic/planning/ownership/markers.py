@@ -3,6 +3,10 @@
 pic marks what it makes in Pi-hole and Pangolin with the id of the stack. Two stacks can have one
 id, as after a copied stack file. The marker then proves only that one of them made a record, and
 the registers and the state say which one.
+
+The register is the set of ConfigMaps in which a stack remembers its hosts and DNS records, with one
+entry for each. It is divided into buckets, and each bucket notes the id of the stack and the URL of
+its Pi-hole. The state is Pulumi's.
 """
 
 import re
@@ -19,6 +23,7 @@ from pic.settings.stack_file import PROJECT
 
 # pic writes the register before the records. So a record without an entry has outlived register and
 # state, or belongs to a stack with the same id and a register elsewhere. Its removal is held.
+# The text is the `doubt` of such a record.
 UNPROVEN = "the register of this stack does not have"
 # How many characters of a stack's id and of its name a marker holds.
 _ID_LENGTH = 8
@@ -64,6 +69,7 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
         doubt = f"stack {other_stack} has too, with the same {wording.setting('stackId')}"
         return replace(record, ours=name in own_record_ids, maker=maker, doubt=doubt)
 
+    # A `legacy` marker, which the first release wrote, has no stack id that could be in doubt.
     return tuple(
         with_doubt(it) if it.doubt or (it.ours and not it.legacy) else it for it in records
     )
@@ -143,7 +149,10 @@ def _name_in_marker(name: str) -> str:
 def _other_registers(
     registers: Mapping[str, Register], *labels: str
 ) -> Iterator[tuple[str, Register]]:
-    """Yield the name and the register of each stack whose label is not among `labels`."""
+    """Yield the name and the register of each stack whose label is not among `labels`.
+
+    `registers` is keyed by stack label, which is `<project>.<stack>`. The name lacks pic's project.
+    """
     for label in sorted(registers.keys() - {*labels}):
         yield label.removeprefix(f"{PROJECT}."), registers[label]
 
@@ -151,8 +160,8 @@ def _other_registers(
 def is_unclear(record: LiveRecord) -> bool:
     """Say whether pic has yet to find out which stack made a DNS record.
 
-    Earlier releases gave all stacks of a cluster the same marker. A record with that `legacy`
-    marker counts as `ours` for the time being.
+    The first release, before 0.1.0, gave all stacks of a cluster the same marker. A record with
+    that `legacy` marker counts as `ours` for the time being.
     """
     return record.legacy and record.ours
 

@@ -4,6 +4,17 @@ The people of a namespace can write its live objects. So as soon as there is a r
 is this stack's ("ours") only if the register or the state has it. Before the first register, the
 labels of an object decide (docs/safety.md). The module also has `PlanRequest`, the input of
 planning.
+
+The register is the set of ConfigMaps in which a stack remembers its hosts and DNS records, with one
+entry for each. Each ConfigMap is a bucket, named by a hexadecimal digit. After a removal, an entry
+is `gone`, and reserves its name for its namespace until it expires. An entry's `serial` counts its
+changes. A marker is the identifier or comment by which pic signs what it makes in Pangolin or
+Pi-hole.
+
+A source is an Ingress, an HTTPRoute or a Service that asks for a host. The guard holds a risky
+change, such as a widening that lets in someone new, until a user approves its code, the digest. pic
+writes the register before the hosts, so the record of writes names the hosts whose write is not yet
+confirmed.
 """
 
 from collections.abc import Iterable, Mapping
@@ -127,7 +138,10 @@ class Ownership:
         return OwnerKind.FOREIGN
 
     def could_have_made(self, live: LiveResource) -> bool:
-        """Say whether an object has the stack id, owner uid and name that pic would give it."""
+        """Say whether an object has the stack id, owner uid and name that pic would give it.
+
+        This is the test for an object that has our stack label, but is missing from the register.
+        """
         # A Gateway is in the labels and in the name, but never among the ownerReferences.
         is_of_gateway = live.labels.get(names.KIND_LABEL) == names.GATEWAY
         owner = live.owners[0] if live.owners and not is_of_gateway else None
@@ -155,7 +169,7 @@ class Ownership:
         if not self.stack:
             return OwnerKind.OURS
         if self.stack == label:
-            # Objects of earlier releases bear no id.
+            # Objects of the first release, before 0.1.0, bear no id. They count as ours.
             has_other_id = stack_id and self.stack_id and stack_id != self.stack_id
             if has_other_id and label != self.earlier:
                 return OwnerKind.OTHER_STACK
@@ -169,11 +183,13 @@ NO_REGISTER = Register()
 
 @frozen
 class FollowUp:
-    """What the guard would hold once an offered move is approved.
+    """The changes that the guard would hold if a user approved the move of a host.
+
+    When a namespace asks for the host of another, pic's notice offers a digest for that move.
 
     Attributes:
-        reasons: That of each held change.
-        digests: Those that must be approved with the move; empty if it can be deployed alone.
+        reasons: The reason of each change that would be held.
+        digests: The digests to approve together with the move; empty if it can be deployed alone.
     """
 
     reasons: tuple[str, ...] = ()
@@ -196,8 +212,8 @@ class Memory:
         keeps_hashes: Whether entries have a `HostEntry.spec_hash`, as they do with the Integration
             API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
-        carried: As in `StateMemory`.
-        follow_ups: What a trial in this run has found for the offer of a move, by its digest.
+        carried: The state's copies of the buckets that the register lacks, or has in an older form.
+        follow_ups: What the guard would hold after each move that a notice offers, by its digest.
     """
 
     ownership: Ownership
@@ -271,7 +287,10 @@ class Memory:
 
     @property
     def other_stack_id(self) -> str:
-        """The id of another stack that wrote the register; empty if none has."""
+        """The id in the register, if a stack with another id wrote it; else empty.
+
+        An id does not count as foreign while `pic:adoptFrom` names this stack (`has_new_id`).
+        """
         if self.has_new_id:
             return ""
         ids = {bucket.stack_id for bucket in self.stored.buckets.values()}
@@ -320,7 +339,11 @@ class Memory:
         )
 
     def remembers_approvals(self, entry: AnyEntry) -> bool:
-        """Say whether an entry has approvals at a proxy. They last 30 days after a removal."""
+        """Say whether pic still remembers an entry's approvals: until 30 days after a removal.
+
+        These are in `shared`: what a user has approved at the ingress controller or Gateway that
+        the host leads to, such as a route of another namespace.
+        """
         has_approvals = isinstance(entry, HostEntry) and bool(entry.shared)
         return has_approvals and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
 
@@ -393,7 +416,11 @@ class Memory:
         return not expired(entry.gone, self.now, self.limits.move_after)
 
     def is_recent(self, gone: str) -> bool:
-        """Say whether a time of removal is so recent that registers still keep the entry."""
+        """Say whether a time of removal is so recent that registers still keep the entry.
+
+        They keep it while the name is reserved (`pic:moveAfter`), and while the removal counts
+        towards the limit (`pic:removalWindow`). An empty `gone` means no removal, and gives False.
+        """
         age = max(self.limits.move_after, self.limits.settings.removal_window)
         return bool(gone) and not expired(gone, self.now, age)
 
@@ -430,7 +457,10 @@ class Memory:
         return last if last and last.entry.gone else None
 
     def last_record(self, record: str) -> RecordEntry | None:
-        """Return the entry of a DNS record in the stack that had it last."""
+        """Return the entry of a DNS record, or that of another stack that removed it last.
+
+        The result is None if no such entry exists or is still reserved.
+        """
         other = self.inherited_record(record)
         return other.entry if other else self.record(record)
 
@@ -541,7 +571,10 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
 
 
 def matches_settings(known: Known | None, settings: Settings) -> bool:
-    """Say whether a register's data on Pangolin is for the configured organisation and stack."""
+    """Say whether a register is for the configured Pangolin, organisation and stack id.
+
+    `known` is what that register remembers of Pangolin's organisation, if anything.
+    """
     place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
     return known is not None and (known.url, known.org, known.stack_id) == place
 
@@ -549,7 +582,11 @@ def matches_settings(known: Known | None, settings: Settings) -> bool:
 def _stored_register(
     registers: Mapping[str, Register] | None, stack: str, settings: Settings
 ) -> Register:
-    """Return the register of a stack, or an empty one whose status says why there is none."""
+    """Return the register of a stack, or an empty one whose status says why there is none.
+
+    `registers` is None if the run has read none, because no setting names their namespace or
+    because pic may not list them.
+    """
     if registers is not None:
         return registers.get(stack, Register(RegisterStatus.ABSENT))
     configured = bool(register_namespace(settings))
@@ -569,6 +606,7 @@ def _with_awaited(register: Register, snapshot: Snapshot) -> Register:
         return register
 
     def marked(entries: Mapping[str, Entry]) -> dict[str, Entry]:
+        """Return the entries, with `AWAITED` on those in a bucket from another cluster."""
         return {
             name: _awaited(it) if bucket_of(it.host) in restored_buckets else it
             for name, it in entries.items()
@@ -578,7 +616,11 @@ def _with_awaited(register: Register, snapshot: Snapshot) -> Register:
 
 
 def _awaited(entry: Entry) -> Entry:
-    """Return an entry with the mark `AWAITED`, unless it is known only by its marker anyway."""
+    """Return an entry with the flag `AWAITED`, which says that its source may still arrive.
+
+    The field `held` has an entry's flags. An entry with `INFERRED`, which pic knows only by its
+    marker, counts as awaited already.
+    """
     if INFERRED in entry.held:
         return entry
     return replace(entry, held=tuple(sorted({*entry.held, AWAITED})))
@@ -613,9 +655,10 @@ def _with_state(
     # `carried` has the state's copies of the buckets that are missing or older in the register.
     hosts = {**register.hosts, **carried.hosts}
     buckets = {**register.buckets, **carried.buckets}
-    # No entry says in which cluster a host or record was that only the state has, as after a
-    # refresh. A stack that has never had a register, or cannot read it, has nothing else to go by.
-    # With the Integration API (`partial_list`), every stack has had one.
+    # The state may have a host or record without an entry, as after a refresh. Nothing then says in
+    # which cluster its source was, so it is marked as awaited. That is not done for a stack that
+    # has never had a register, or cannot read it, since such a stack has only the state to go by.
+    # With the Integration API (`partial_list`), every stack has had a register.
     had_register = bool(state.serials) or snapshot.schema.partial_list
     is_lost = register.status is RegisterStatus.ABSENT and had_register
     has_register = register.status is RegisterStatus.READ or is_lost
@@ -625,7 +668,8 @@ def _with_state(
         if registered is None:
             registered = _awaited(deployed) if has_register else deployed
         if registered.closed:
-            # The state has the guard's block and any edit from the dashboard, and neither is pic's.
+            # pic has blocked this host instead of deleting it. The state has that block and any
+            # edit from the dashboard, and neither belongs in the entry.
             continue
         # The entry may be older than the last deployment: its bucket is stale, or pic may not read
         # the register. A run without that permission updates no entries.

@@ -3,6 +3,10 @@
 The register gives the host to its new namespace before the first request. Pangolin knows no
 namespaces, so after a failure only this record tells that backend or password are still the old
 ones. An object of an operator needs no record, since its move replaces it whole.
+
+A host moves when it passes to another namespace. The register is pic's record of its hosts, with
+one entry for each. The tenants of a host behind a Gateway are the namespaces that own it. A `held`
+resource is planned as it is live.
 """
 
 from collections.abc import Sequence
@@ -49,7 +53,7 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
         return None
     live = lives[0]
     entry = memory.register.hosts.get(resource.host)
-    # pic knows this host only by its marker, so the owner in its entry is a guess.
+    # pic knows this host only by its identifier in Pangolin, so the owner in its entry is a guess.
     if memory.is_inferred(resource.host):
         entry = None
     old_backends = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
@@ -85,7 +89,10 @@ def has_former_backend(entry: HostEntry, live: LiveResource | None) -> bool:
 
 
 def backends_in_words(spec: Spec) -> str:
-    """Return the backends of a resource as a sorted list. Digests contain these words."""
+    """Return the backends of a resource as sorted text, such as `10.0.0.1:80, 10.0.0.2:80`.
+
+    The digests with which users approve changes are hashed from this text, so it must not change.
+    """
     return ", ".join(sorted(_backends(spec)))
 
 

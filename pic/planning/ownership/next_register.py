@@ -3,6 +3,12 @@
 An entry that stays the same keeps its serial, so that a run that changes nothing writes nothing. A
 host that is gone keeps its entry for a while: it stays reserved for its namespace, and the guard
 counts its removal (`pic.planning.guard.removals`).
+
+The register is pic's record of its hosts and DNS records. It has up to 16 ConfigMaps, the buckets,
+each named by a hexadecimal digit. The guard holds a risky change until a user approves its digest,
+a code that covers the entry's time (`since`) and `serial`. Meanwhile the host is planned as it is
+live. A closed host is blocked instead of deleted. A source is an Ingress, an HTTPRoute or a Service
+that asks for a host. An entry's `unmanaged` is the protection that others have set.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -85,12 +91,14 @@ class RegisterBuilder:
         keeps_records: The same for the records and Pi-hole.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
-        moved_from: As in `Desired`, like `gateways` and `approved_owners`.
+        moved_from: The namespace that each moved host has left, while that one still asks for it.
+        gateways: The Gateways that each host is published through, by namespace and host.
+        approved_owners: The namespaces that this run has approved as owners, by host.
         withheld: The hosts whose entry has another access than their declaration.
         removed_access: The access of each live host that the run removes.
         role_ids: The id of each role of the organisation, by its name.
         untouched: The hosts and records whose entry stays as it is.
-        marks: The marks of the changes that a limit holds, by host or record.
+        marks: The flags for the field `held` of each entry, such as `weakened:5`, by its name.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
         closed: The entry of each closed host, which does not follow from its declaration.
     """
@@ -168,7 +176,11 @@ class RegisterBuilder:
         return entry if marks == entry.held else replace(entry, held=marks)
 
     def _missing_entries(self, resources: Mapping[str, Resource]) -> dict[str, HostEntry]:
-        """Return an entry for each host that this run removes, and that has none."""
+        """Return entries, built from live objects, for the unplanned hosts that still need one.
+
+        These are the hosts that this run removes and that the register lacks, and the held hosts
+        that have no unexpired entry. `resources` are the planned hosts.
+        """
         registered = self.memory.register.hosts
         entries = {}
         # The register was lost.
@@ -236,7 +248,10 @@ class RegisterBuilder:
         return entry
 
     def _reopens(self, host: str) -> bool:
-        """Say whether a planned host was closed, and no run is known to have lifted its block."""
+        """Say whether a planned host was closed, and no run is known to have lifted its block.
+
+        A closed host is one that pic has blocked instead of deleting it.
+        """
         old = self.memory.register.hosts.get(host)
         if old is None:
             return False
@@ -245,7 +260,10 @@ class RegisterBuilder:
     def _login_and_block(
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
     ) -> tuple[bool, bool]:
-        """Return whether the entry of a planned host has a login, and whether it has a block."""
+        """Return whether the entry of a planned host has a login, and whether it has a block.
+
+        `old` is the host's old entry if the host is held, and `lives` are its live objects.
+        """
         sso = bool(resource.spec.http.sso)
         block = bool(resource.spec.http.block_access)
         # A held object of an operator keeps its live login and block. With the Integration API
@@ -354,7 +372,8 @@ class RegisterBuilder:
         if not self.memory.keeps_hashes:
             return ""
         if old and serialise.is_of_old_release(old.spec_hash) and resource.host in self.held:
-            # The old hash tells the next run why the host is held.
+            # Release 0.1.0 left Pangolin's default login on at new hosts. Its format of the hash
+            # lets the next run name that as the likely cause of the hold.
             return old.spec_hash
         # A hash cannot vouch for a host that uses a shared policy of Pangolin, whose access is
         # unknown (`why`), or that has a second resource (`ambiguity`).
@@ -414,7 +433,11 @@ class RegisterBuilder:
                 yield name, replace(entry, gone=self.memory.now, gone_by=gone_by)
 
     def _expired_entry(self, entry: AnyEntry) -> HostEntry | None:
-        """Return the last entry of a host that comes back after its reservation ended, or None."""
+        """Return the last entry of a host that comes back after its reservation ended, or None.
+
+        `entry` is the planned one. The result is None for a DNS record, and for a host that is
+        live.
+        """
         is_back = isinstance(entry, HostEntry) and not self.inventory.ours_for(entry.host)
         return self.memory.last_entry(entry.host) if is_back else None
 
@@ -504,9 +527,10 @@ class RegisterBuilder:
 
 
 def _without_needless_change(new: HostEntry, old: HostEntry | None) -> HostEntry:
-    """Return the new entry, or the old one if they differ only by a finished move or reopening.
+    """Return the new entry, or the old one if the new only clears `last_move` and `reopened`.
 
-    To forget either of these is not worth a deployment.
+    These two fields matter only until a move or the lifting of a block is finished. Clearing them
+    is not worth a deployment.
     """
     if old is None or not (old.last_move or old.reopened):
         return new
@@ -552,7 +576,10 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
 
 
 def _set_by_others(policy: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
-    """Return the protection in `policy` that pic has not set, with its login and its block."""
+    """Return the protection in `policy` that pic has not set, including a login and a block.
+
+    `policy` is all that protects a host, and `own` is what pic has set.
+    """
     return replace(
         unmanaged.of(policy, own),
         enabled=policy.enabled,
@@ -616,7 +643,7 @@ def entry_of_live(live: LiveResource) -> HostEntry:
 
 
 def tunnel_of(resource: Resource | LiveResource) -> str:
-    """Return the namespace and the name of the tunnel of a resource; empty if it has none."""
+    """Return the tunnel of a resource as `namespace/name`; empty if it has none."""
     tunnel = resource.spec.tunnel
     return f"{tunnel.namespace or resource.namespace}/{tunnel.name}" if tunnel else ""
 

@@ -3,6 +3,10 @@
 Their registers may be large, and are parsed only as far as they are asked. So nothing here iterates
 over entries. The stack that wants a name judges such an entry by its own `pic:tenants` and
 `pic:moveAfter`, which is why all stacks of a cluster should have the same values.
+
+The register is the set of ConfigMaps in which a stack remembers its hosts and DNS records, with one
+entry for each. Each ConfigMap is a bucket, and notes the stack id, the cluster and the Pi-hole that
+it was written for. The entry of a removed name is `gone`. A stack's label is `<project>.<stack>`.
 """
 
 from collections.abc import Collection
@@ -100,7 +104,10 @@ class OtherStacks:
         return sorted(found, key=lambda it: it.rank)
 
     def with_id(self, stack_id: str, host: str) -> str:
-        """Return the label of the stack that has both the id and the host; empty if none has."""
+        """Return the label of another stack that has a stack id and a host; empty if none has.
+
+        A renamed stack keeps its id, so this finds the register that it wrote under its old name.
+        """
         for stack, register in reversed(self.registers):
             entry = register.hosts.get(host)
             if entry is None or entry.gone:

@@ -1,4 +1,9 @@
-"""Reports a register that is missing, new, stale or damaged, and a stack without an id."""
+"""Reports a register that is missing, new, stale or damaged, and a stack without an id.
+
+The register is pic's record of who owns which host. It has up to 16 ConfigMaps, the buckets, each
+named by a hexadecimal digit. A bucket's serial rises with each write, and Pulumi's state remembers
+the serials of the last deployment.
+"""
 
 from collections.abc import Iterator
 
@@ -14,7 +19,10 @@ from pic.settings.kinds import register_namespace
 
 
 def report(request: PlanRequest, notices: NoticeLog) -> None:
-    """Add the notices about the register of a run on the cluster."""
+    """Add notices if the register is missing, new, stale or damaged, or the stack has no id.
+
+    A bucket is stale if its serial is lower than the one in the state, as after a restored backup.
+    """
     # A plan from manifest files has no register to report on. Its snapshot has no `now`, which is
     # the API server's time.
     if not request.snapshot.now:
@@ -66,7 +74,7 @@ def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
         # Pulumi's state has the buckets in another namespace.
         case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
             yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
-        # Live objects show that there has been a register.
+        # `strict` means here that live objects bear this stack's id, so there has been a register.
         case RegisterStatus.ABSENT if memory.strict:
             yield _notice(
                 Reason.REGISTER_MISSING,

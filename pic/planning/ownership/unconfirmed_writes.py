@@ -3,6 +3,9 @@
 A lock is a password, a PIN or basic authentication. pic writes the register before the host, so
 after a failure the entry no longer has the access that the write was to remove. The record of
 writes (`pic.model.writes`) still names that access.
+
+The register is pic's record of its hosts, with one entry for each. A write is unconfirmed until a
+run has seen it complete. In an `Access`, None leaves a part alone, and an empty value removes it.
 """
 
 from collections.abc import Iterator, Sequence
