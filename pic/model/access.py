@@ -302,11 +302,13 @@ def from_json(value: Mapping[str, object]) -> Access:
         return NO_ACCESS
     rules = _texts(value, "rules")
     return Access(
-        _texts(value, "roles"),
-        _texts(value, "users"),
-        _texts(value, "emails"),
-        None if rules is None else tuple(map(rule, rules)),
-        OptionValues({it: it.type.from_json(value[it.key]) for it in OPTIONS if it.key in value}),
+        roles=_texts(value, "roles"),
+        users=_texts(value, "users"),
+        emails=_texts(value, "emails"),
+        rules=None if rules is None else tuple(map(rule, rules)),
+        pass_through=OptionValues(
+            {it: it.type.from_json(value[it.key]) for it in OPTIONS if it.key in value}
+        ),
         checked=_flag(value, "healthChecks"),
         headers=_texts(value, "headers"),
         response_headers=_texts(value, "responseHeaders"),

@@ -147,15 +147,15 @@ def from_json(row: Raw, health: HealthCheck | None) -> Backend:
     """
     ip, port, method, path, match, priority, rewrite, rewrite_type = map(row.get, ROUTE_KEYS)
     return Backend(
-        text(ip),
-        integer(port) or 0,
-        text(method) or None,
-        text(path) or None,
-        text(match) or None,
-        integer(priority),
-        text(rewrite) or None,
-        text(rewrite_type) or None,
-        health,
+        ip=text(ip),
+        port=integer(port) or 0,
+        method=text(method) or None,
+        path=text(path) or None,
+        match=text(match) or None,
+        priority=integer(priority),
+        rewrite=text(rewrite) or None,
+        rewrite_type=text(rewrite_type) or None,
+        health=health,
         site=integer(row.get("siteId")) or 0,
         enabled=row.get("enabled") in (None, True),
     )

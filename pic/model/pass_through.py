@@ -68,8 +68,15 @@ class ValueType:
         return value or None
 
 
-BOOLEAN = ValueType(bool, "true or false", "true")
-HOST_NAME = ValueType(str, "a host name", "inner.example.com", HOST_PATTERN, 253, lower=True)
+BOOLEAN = ValueType(bool, allowed="true or false", example="true")
+HOST_NAME = ValueType(
+    python=str,
+    allowed="a host name",
+    example="inner.example.com",
+    pattern=HOST_PATTERN,
+    longest=253,
+    lower=True,
+)
 
 
 @frozen
@@ -105,18 +112,18 @@ class Option:
 
 # The Gateway API sets these two as well, so they have names.
 HOST_HEADER = Option(
-    "host-header",
-    "setHostHeader",
-    HOST_NAME,
+    annotation="host-header",
+    field="setHostHeader",
+    type=HOST_NAME,
     meaning="sets the Host header that backends receive",
     title="the Host header",
     self_test="host header",
     stored_as="hostHeader",
 )
 TLS_SERVER_NAME = Option(
-    "tls-server-name",
-    "tlsServerName",
-    HOST_NAME,
+    annotation="tls-server-name",
+    field="tlsServerName",
+    type=HOST_NAME,
     meaning="sets the name that Pangolin sends to a backend in TLS; no certificate is verified",
     title="the TLS server name",
     self_test="TLS name",
@@ -124,9 +131,14 @@ TLS_SERVER_NAME = Option(
 # A plan has the name of the provider. The engine's state and the client have its id, as text. The
 # login that it implies is `sso`, so the option itself protects nothing.
 SSO_PROVIDER = Option(
-    "sso-provider",
-    "skipToIdpId",
-    ValueType(str, "the name of an identity provider", "Keycloak", r"[^\x00-\x1f]+"),
+    annotation="sso-provider",
+    field="skipToIdpId",
+    type=ValueType(
+        str,
+        allowed="the name of an identity provider",
+        example="Keycloak",
+        pattern=r"[^\x00-\x1f]+",
+    ),
     meaning="requires a login, and sends visitors straight to this identity provider",
     title="the redirect to an identity provider",
     stored_as="ssoProvider",
@@ -135,9 +147,9 @@ OPTIONS = (
     HOST_HEADER,
     TLS_SERVER_NAME,
     Option(
-        "sticky-session",
-        "stickySession",
-        BOOLEAN,
+        annotation="sticky-session",
+        field="stickySession",
+        type=BOOLEAN,
         meaning="true keeps each visitor on the same backend",
         title="sticky sessions",
         self_test="sticky session",

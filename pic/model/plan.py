@@ -262,7 +262,7 @@ class Spec:
         if policy.blocked != current.blocked:
             http = replace(http, block_access=policy.blocked)
         if access.private:
-            access = Access(access.roles, access.users, private=True)
+            access = Access(roles=access.roles, users=access.users, private=True)
         enabled = self.enabled if policy.enabled == current.enabled else policy.enabled
         if access == NO_ACCESS:
             access = NO_ACCESS  # `Access` has shortcuts for this very object.

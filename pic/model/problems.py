@@ -110,7 +110,13 @@ class HostProblem:
 
 def not_in_force(message: str, advice: str = "") -> HostProblem:
     """Return the error that a protection is asked for, and lets in more than it should."""
-    return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.NOT_IN_FORCE, advice)
+    return HostProblem(
+        link=Link.PROTECTION,
+        readiness=ReadyState.ERROR,
+        message=message,
+        risk=Risk.NOT_IN_FORCE,
+        advice=advice,
+    )
 
 
 def unverified(message: str) -> HostProblem:

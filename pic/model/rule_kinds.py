@@ -41,7 +41,7 @@ class RuleKind:
 
 _ROWS = (
     RuleKind(
-        "CIDR",
+        pangolin_name="CIDR",
         parse=rule_values.parse_cidr,
         normal=rule_values.normal_cidr,
         words="from",
@@ -50,7 +50,7 @@ _ROWS = (
         fits_everyone=lambda value: value in ("0.0.0.0/0", "::/0"),
     ),
     RuleKind(
-        "IP",
+        pangolin_name="IP",
         parse=rule_values.parse_ip,
         normal=rule_values.normal_ip,
         words="from",
@@ -59,7 +59,7 @@ _ROWS = (
         fits_everyone=lambda _value: False,
     ),
     RuleKind(
-        "PATH",
+        pangolin_name="PATH",
         parse=rule_values.parse_path,
         normal=rule_values.normal_path,
         words="for",
@@ -68,7 +68,7 @@ _ROWS = (
         fits_everyone=rule_values.is_every_path,
     ),
     RuleKind(
-        "COUNTRY",
+        pangolin_name="COUNTRY",
         parse=rule_values.parse_country,
         normal=rule_values.normal_code,
         words="from country",
@@ -77,7 +77,7 @@ _ROWS = (
         fits_everyone=lambda value: value == "ALL",
     ),
     RuleKind(
-        "COUNTRY_IS_NOT",
+        pangolin_name="COUNTRY_IS_NOT",
         parse=rule_values.parse_country,
         normal=rule_values.normal_code,
         words="from outside",
@@ -87,7 +87,7 @@ _ROWS = (
         fits_everyone=lambda value: value != "ALL",
     ),
     RuleKind(
-        "REGION",
+        pangolin_name="REGION",
         parse=rule_values.parse_region,
         normal=rule_values.normal_code,
         words="from region",
@@ -96,7 +96,7 @@ _ROWS = (
         fits_everyone=lambda _value: False,
     ),
     RuleKind(
-        "ASN",
+        pangolin_name="ASN",
         parse=rule_values.parse_asn,
         normal=rule_values.normal_asn,
         words="from asn",
@@ -105,7 +105,7 @@ _ROWS = (
         fits_everyone=lambda value: value == "ALL",
     ),
     RuleKind(
-        "METHOD",
+        pangolin_name="METHOD",
         parse=rule_values.parse_methods,
         normal=rule_values.normal_methods,
         words="with the method",

@@ -115,10 +115,10 @@ def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widenin
         if lock not in before.locks:
             yield Widening(lock, f"{LOCKS[lock]} added", way_in=LOCKS[lock])
         elif stamp and not before.locks[lock]:
-            yield Widening(lock, f"{LOCKS[lock]} replaced", "pic did not set the old one")
+            yield Widening(lock, f"{LOCKS[lock]} replaced", remark="pic did not set the old one")
     if after.sso and not before.sso:
         why_unread = after.unread(Part.ROLES) or after.unread(Part.USERS)
-        yield Widening(Part.SSO, SSO_ADDED, why_unread, way_in="sso")
+        yield Widening(Part.SSO, SSO_ADDED, remark=why_unread, way_in="sso")
     yield from _added_members(before, after)
 
 
@@ -150,7 +150,7 @@ def _is_among(value: str, admitted: Collection[str]) -> bool:
 def _opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     why_unread = before.unread(Part.RULES)
     if why_unread and not after.unread(Part.RULES):
-        yield Widening(Part.RULES, "unread rules removed", why_unread)
+        yield Widening(Part.RULES, "unread rules removed", remark=why_unread)
         return
     for phrase in rule_lists.openings(before.rules, after.rules, has_login=before.has_login):
         yield Widening(Part.RULES, phrase)
