@@ -100,6 +100,30 @@ def _is_exposed(value: object) -> bool:
     return bool(entry.get("tunnel")) and not entry.get("gone")
 
 
+def access_parts(config_maps: Iterable[Raw]) -> tuple[frozenset[str], bool]:
+    """Return the fields of `Access` that any stack's entries set, and whether one is damaged.
+
+    This builds no entries, so it takes far less time than `read`. A damaged entry hides no other.
+    The emails and rules that a large bucket has packed into its head do not count.
+    """
+    keys: set[str] = set()
+    is_damaged = False
+    for _, digit, body in labelled(config_maps):
+        if digit not in tuple(BUCKETS):
+            continue
+        try:
+            values = [value for key, value in data_of(body).items() if key != HEAD]
+        except MalformedError:
+            is_damaged = True
+            continue
+        for value in values:
+            try:
+                keys.update(mapping(decoded(value).get("access"), "access"))
+            except (MalformedError, ValueError):
+                is_damaged = True
+    return frozenset(part for part, key in access.NAMES.items() if key in keys), is_damaged
+
+
 def labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, str, Raw]]:
     """Yield the stack, the bucket and the body of each ConfigMap. A missing label is empty."""
     for body in config_maps:

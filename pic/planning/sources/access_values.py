@@ -5,6 +5,7 @@ parser is as strict as Pangolin, and stricter where a value is probably a mistak
 """
 
 import re
+from functools import lru_cache
 
 import yaml
 
@@ -67,6 +68,7 @@ def emails(text: str) -> tuple[str, ...]:
     return found
 
 
+@lru_cache(maxsize=1024)  # YAML is slow, and a run needs each list before it plans and in each plan
 def rules(text: str) -> tuple[AccessRule, ...]:
     """Parse the annotation `rules` into access rules, in their order and without duplicates.
 

@@ -3,23 +3,26 @@
 Each of them costs a request or an action of the key, which no other stack has to pay.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw
+from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS, NAMES
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
 from pic.model.rule_kinds import NEWER_KINDS
 from pic.planning.ownership.memory import Memory, matches_settings
-from pic.planning.sources.annotations import PREFIX
+from pic.planning.sources import access_values
+from pic.planning.sources.annotations import LONGEST_LIST, PREFIX
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
 from pic.settings.parse import Settings
+from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import part, word
 
+_RULES = f"{PREFIX}rules"
 _VISIBILITY = f"{PREFIX}visibility"
 # The annotations that set these parts of `Access`.
 _ANNOTATIONS = {
@@ -70,27 +73,62 @@ def asking(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
 
 
 def of(raw: RawSnapshot) -> Needs:
-    """Return what the objects of a cluster need."""
-    written = _annotations(raw)
-    used = parts_in_use(raw)
-    rules = str([it.get(f"{PREFIX}rules") for it in written]).lower().replace("_", "-")
+    """Return what to ask Pangolin for, judging by the sources and the registers of a cluster."""
+    annotations = _annotations(raw)
+    remembered, is_damaged = _remembered_parts(raw)
+    used = remembered | _annotated_parts(annotations)
+    may_be_private = any(it.get(_VISIBILITY, "public") != "public" for it in annotations)
+    # Many sources have the same rules, and each text is parsed only once.
+    rule_lists = {text(it[_RULES]) for it in annotations if _RULES in it}
     return Needs(
-        "roles" in used or "users" in used,
-        "private" in used or any(it.get(_VISIBILITY, "public") != "public" for it in written),
-        any(it.get("responseHeaderModifier") for it in _filters(raw)),
-        used.intersection(LOCKS),
-        providers=any(f"{PREFIX}sso-provider" in it for it in written),
-        rule_kinds=any(kind.name in rules for kind in NEWER_KINDS),
+        members="roles" in used or "users" in used or is_damaged,
+        private="private" in used or may_be_private,
+        response_headers=any(it.get("responseHeaderModifier") for it in _filters(raw)),
+        locks=used.intersection(LOCKS),
+        # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
+        # wait if the key may not list the private resources.
+        names=is_damaged,
+        providers=any(f"{PREFIX}sso-provider" in it for it in annotations),
+        rule_kinds=any(map(_may_have_newer_kind, rule_lists)),
     )
 
 
 def parts_in_use(raw: RawSnapshot) -> frozenset[str]:
-    """Return the parts of `Access` that the register has, and the lists and locks of sources."""
-    keys = {key for annotations in _annotations(raw) for key in annotations}
-    buckets = (part(body, "data") for body in raw.objects.get(CONFIG_MAP, ()))
-    register = "".join(str(text) for data in buckets for text in data.values())
-    remembered = frozenset(it for it, name in NAMES.items() if f'"{name}":' in register)
-    return remembered.union(it for it, name in _ANNOTATIONS.items() if PREFIX + name in keys)
+    """Return the fields of `Access` that a register has, and the lists and locks of sources."""
+    remembered, _ = _remembered_parts(raw)
+    return remembered | _annotated_parts(_annotations(raw))
+
+
+def _remembered_parts(raw: RawSnapshot) -> tuple[frozenset[str], bool]:
+    """Return the fields of `Access` that pic remembers, and whether a register entry is damaged."""
+    config_maps = raw.objects.get(CONFIG_MAP, ())
+    parts, is_damaged = register.access_parts(config_maps)
+    # If a run ended before it removed the roles of a host, only its record of writes names them.
+    for writes in failures.read_writes(config_maps).values():
+        for to_clear in writes.unconfirmed.values():
+            parts |= {name for name in NAMES if getattr(to_clear, name) is not None}
+    return parts, is_damaged
+
+
+def _annotated_parts(annotations: Sequence[Raw]) -> frozenset[str]:
+    """Return the lists and locks of `Access` whose annotation some source has, with any value."""
+    keys = {key for of_source in annotations for key in of_source}
+    return frozenset(field for field, name in _ANNOTATIONS.items() if PREFIX + name in keys)
+
+
+def _may_have_newer_kind(rule_list: str) -> bool:
+    """Say whether an annotation `rules` may have a kind of rule that older Pangolins lack.
+
+    `deny method POST` has such a kind, and `deny path /method` has none. A list that pic cannot
+    parse counts as having one.
+    """
+    if len(rule_list) > LONGEST_LIST:
+        return True
+    try:
+        rules = access_values.rules(rule_list.strip())
+    except access_values.UnusableError:
+        return True
+    return any(rule.kind in NEWER_KINDS for rule in rules)
 
 
 def _annotations(raw: RawSnapshot) -> list[Raw]:
