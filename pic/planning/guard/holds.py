@@ -210,7 +210,7 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         if host.live is None:
             return Hold(None)
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
-    return _hold_widenings(resource, host, allowed, wanted)
+    return _hold_widenings(resource, host, allowed=allowed, wanted=wanted)
 
 
 def _hold_move(resource: Resource, host: HostSubject) -> Hold:
@@ -223,7 +223,7 @@ def _hold_move(resource: Resource, host: HostSubject) -> Hold:
     if host.live is None or moves.changes_owners(host.entry, resource):
         return as_it_is(host)
     wanted = effective_access.after(resource, host.current)
-    return _hold_widenings(live_form(host.live), host, host.approved, wanted)
+    return _hold_widenings(live_form(host.live), host, allowed=host.approved, wanted=wanted)
 
 
 def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
@@ -248,7 +248,7 @@ def as_it_is(host: HostSubject) -> Hold:
         return Hold(None)
     resource = live_form(host.live)
     return _hold_widenings(
-        resource, host, host.approved, effective_access.after(resource, host.live)
+        resource, host, allowed=host.approved, wanted=effective_access.after(resource, host.live)
     )
 
 

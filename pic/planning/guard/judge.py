@@ -120,7 +120,7 @@ class _Guard:
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
         self._shared_host_guard = _shared_host_guard(request, self._hosts, desired, notices)
         routes_at_proxy = self._shared_host_guard.routes if self._shared_host_guard else None
-        self._digests = Digests(request, routes_at_proxy, {})
+        self._digests = Digests(request, routes_at_proxy, next_entries={})
         self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
@@ -156,14 +156,14 @@ class _Guard:
         held += [it for it in findings.deletions.postponed if it.subject.id in deleted]
         approved_ids = ids_of(approved).union(self._desired.approved_owners) - stuck_moves.keys()
         return _Decision(
-            findings.of_hosts,
-            findings.of_records,
-            findings.deletions,
-            approved,
-            held,
-            warnings,
-            approved_ids,
-            stuck_moves,
+            of_hosts=findings.of_hosts,
+            of_records=findings.of_records,
+            deletions=findings.deletions,
+            approved=approved,
+            held=held,
+            warnings=warnings,
+            approved_ids=approved_ids,
+            stuck_moves=stuck_moves,
         )
 
     def _with_given_digest(
@@ -221,7 +221,13 @@ class _Guard:
             from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
 
             changes = take_overs.with_reach(changes, request, self._hosts)
-        host_deletions = Deletions(request, self._hosts, self._desired, of_hosts, changes)
+        host_deletions = Deletions(
+            request=request,
+            hosts=self._hosts,
+            desired=self._desired,
+            verdicts=of_hosts,
+            changes=changes,
+        )
         return _Findings(of_hosts, of_records, host_deletions)
 
     def declare(self, decision: _Decision) -> PlanBuilder:
@@ -232,7 +238,7 @@ class _Guard:
         request = self._request
         hosts = self._hosts
         notices = self._notices
-        builder = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
+        builder = PlanBuilder(resources=dict(hosts.planned), records=dict(self._records.planned))
         builder.hold(decision.held)
         # The run is refused as a whole, so it may deploy nothing but new protection.
         if request.protects_only:
@@ -305,10 +311,10 @@ class _Guard:
             builder.resources.keys() | builder.withheld.keys(), lost_to_other_stack
         )
         return RegisterBuilder(
-            memory,
-            self._inventory,
-            request.settings,
-            snapshot.cluster_id,
+            memory=memory,
+            inventory=self._inventory,
+            settings=request.settings,
+            cluster_id=snapshot.cluster_id,
             serials=snapshot.state.serials if snapshot.state else {},
             held=ids_of([*decision.held, *decision.warnings]),
             approved=decision.approved_ids,
@@ -439,18 +445,18 @@ def _as_held(change: GuardedChange, digest: str) -> Held:
     `difference` is the old and the new value. `meanwhile` says in words what becomes of the subject
     during the hold. `opens` is true if the change would make the host public.
     """
-    name = change.subject.id
-    namespace = change.subject.entry.namespace
+    old, new = change.difference
     return Held(
-        name,
-        change.verdict,
-        namespace,
-        *change.difference,
-        change.reason,
-        digest,
-        change.meanwhile,
-        change.is_withheld,
-        change.opens,
+        host=change.subject.id,
+        verdict=change.verdict,
+        namespace=change.subject.entry.namespace,
+        old=old,
+        new=new,
+        reason=change.reason,
+        digest=digest,
+        meanwhile=change.meanwhile,
+        is_withheld=change.is_withheld,
+        opens=change.opens,
         only_drops_paths=change.only_drops_paths,
     )
 

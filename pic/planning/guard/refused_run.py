@@ -50,7 +50,9 @@ def restrict(
                 # run would publish the old name again.
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
     records = markers.managed_records(request.snapshot.records or (), builder.records)
-    builder.records = {record_id(it): Record(it.host, it.ip, (), held=True) for it in records}
+    builder.records = {
+        record_id(it): Record(it.host, it.ip, owners=(), held=True) for it in records
+    }
     builder.untouched.update(register.records)
 
 

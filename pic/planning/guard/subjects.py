@@ -180,7 +180,13 @@ class HostSubject:
             f"{old_owner} ({protections.shown(old_access)})",
             f"{new_owner} ({protections.shown(new_access)})",
         )
-        return GuardedChange(Verdict.MOVED, self, difference, reason, difference_0_2=difference_0_2)
+        return GuardedChange(
+            verdict=Verdict.MOVED,
+            subject=self,
+            difference=difference,
+            reason=reason,
+            difference_0_2=difference_0_2,
+        )
 
     def foreign_secrets(self) -> dict[Part, str]:
         """Return each lock that would newly use a Secret outside the owners' namespaces.
@@ -467,7 +473,8 @@ class HostSubjects:
 
     def _unplanned(self, live: LiveResource) -> HostSubject:
         """Return the subject of a live object whose host is not planned."""
-        return self._host_subject(self._memory.entry(live.host) or entry_of_live(live), live, None)
+        entry = self._memory.entry(live.host) or entry_of_live(live)
+        return self._host_subject(entry, live=live, planned=None)
 
     def with_history(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that has existed before; None for a new host.
@@ -481,7 +488,7 @@ class HostSubjects:
         entry = entry_of_live(objects[0]) if objects else self._memory.last_entry(resource.host)
         if entry is None:
             return None
-        return self._host_subject(entry, None, resource)
+        return self._host_subject(entry, live=None, planned=resource)
 
     def current(self, resource: Resource) -> LiveResource | None:
         """Return the live object that a resource is written to; None if it needs a new one.
@@ -601,7 +608,7 @@ class HostSubjects:
         stack = inherited.stack if inherited else ""
         if entry is None:
             return None
-        return self._host_subject(entry, live, resource, stack)
+        return self._host_subject(entry, live=live, planned=resource, stack=stack)
 
     def _host_subject(
         self, entry: HostEntry, live: LiveResource | None, planned: Resource | None, stack: str = ""
@@ -620,7 +627,15 @@ class HostSubjects:
         # object (not `is_observed`) names its own source, so pic need not wait for that source.
         is_awaited = bool(live and live.is_observed) and self._memory.is_awaited(host)
         return HostSubject(
-            host, entry, live, planned, stack, objects, is_confirmed, locks_to_clear, is_awaited
+            id=host,
+            entry=entry,
+            live=live,
+            planned=planned,
+            stack=stack,
+            objects=objects,
+            is_confirmed=is_confirmed,
+            locks_to_clear=locks_to_clear,
+            is_awaited=is_awaited,
         )
 
     def _objects(self, host: str, planned: Resource | None) -> list[LiveResource]:
@@ -724,7 +739,7 @@ class RecordSubjects:
     def _removable(self) -> Collection[str]:
         """The ids of the live records that are surely ours, and of no source that is unreadable."""
         # With no planned ids, `managed_records` yields only the records that are surely ours.
-        surely_ours = map(record_id, markers.managed_records(self._live.values(), ()))
+        surely_ours = map(record_id, markers.managed_records(self._live.values(), planned=()))
         return set(surely_ours).difference(self._of_unreadable_sources)
 
     def _subject(self, name: str) -> RecordSubject:
@@ -736,14 +751,18 @@ class RecordSubjects:
         planned = self.planned.get(name)
         inherited = self._memory.inherited_record(name) if live is None else None
         if inherited:
-            return RecordSubject(name, inherited.entry, None, planned, inherited.stack)
-        entry = self._memory.record(name) or RecordEntry(name, "", "")
+            return RecordSubject(
+                id=name, entry=inherited.entry, live=None, planned=planned, stack=inherited.stack
+            )
+        entry = self._memory.record(name) or RecordEntry(name, ip="", namespace="")
         # The source may still arrive after a rebuild of the cluster, or if the record has this
         # stack's marker but no register entry (`UNPROVEN`).
         is_awaited = live is not None and (
             live.doubt == markers.UNPROVEN or self._memory.is_awaited(name)
         )
-        return RecordSubject(name, entry, live, planned, is_awaited=is_awaited)
+        return RecordSubject(
+            id=name, entry=entry, live=live, planned=planned, is_awaited=is_awaited
+        )
 
 
 def is_outside(namespace: str | None, settings: Settings) -> bool:

@@ -185,7 +185,11 @@ class Verdicts:
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
                 yield GuardedChange(
-                    Verdict.MOVED, subject, tunnels, reason, meanwhile=f"stays with {tunnels[0]}"
+                    verdict=Verdict.MOVED,
+                    subject=subject,
+                    difference=tunnels,
+                    reason=reason,
+                    meanwhile=f"stays with {tunnels[0]}",
                 )
             if not isinstance(subject, HostSubject):
                 continue
@@ -350,7 +354,13 @@ def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
         difference = addresses
         problem = "too many records would change"
     reason = f"{problem} in one run ({wording.setting('maxRetargeted')})"
-    return GuardedChange(Verdict.RETARGETED, subject, difference, reason, difference_0_2=addresses)
+    return GuardedChange(
+        verdict=Verdict.RETARGETED,
+        subject=subject,
+        difference=difference,
+        reason=reason,
+        difference_0_2=addresses,
+    )
 
 
 def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
@@ -362,7 +372,13 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
     secret_names = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
     reason = f"a route of another namespace asks that {secret_names} decides who gets in"
     difference = host.place, secret_names
-    return GuardedChange(Verdict.MOVED, host, difference, reason, foreign_locks=frozenset(secrets))
+    return GuardedChange(
+        verdict=Verdict.MOVED,
+        subject=host,
+        difference=difference,
+        reason=reason,
+        foreign_locks=frozenset(secrets),
+    )
 
 
 def removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
@@ -373,5 +389,9 @@ def removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
     hash.
     """
     return GuardedChange(
-        verdict, subject, (subject.place, ""), reason, difference_0_2=(subject.digest_place, "")
+        verdict=verdict,
+        subject=subject,
+        difference=(subject.place, ""),
+        reason=reason,
+        difference_0_2=(subject.digest_place, ""),
     )
