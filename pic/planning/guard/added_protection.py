@@ -55,9 +55,9 @@ def add(
         # sources that it has not refused, or has reported why it cannot.
         is_planned_by_owner = host.id in planned and not host.is_moved_by(planned[host.id])
         # The planned login may be a lock of another namespace, which is held.
-        is_protected = is_planned_by_owner and not host.foreign_secrets()
+        is_protected_by_plan = is_planned_by_owner and not host.foreign_secrets()
         sources = protectors.sources(host)
-        if is_protected:
+        if is_protected_by_plan:
             sources = [it for it in sources if host.id in protectors.refused.get(it.key, ())]
         for source in (*protectors.gateways(host), *sources):
             requested = _requested_protection(
@@ -109,8 +109,8 @@ def _requested_protection(
     requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
     # Only the Integration API can set a whitelist or a lock. Either would let the people of the
     # source in, so it must be known to belong to the host.
-    is_own = source.kind == names.GATEWAY or source.namespace in host.owners
-    if request.snapshot.schema.access and is_own:
+    belongs_to_host = source.kind == names.GATEWAY or source.namespace in host.owners
+    if request.snapshot.schema.access and belongs_to_host:
         if options.access.emails:
             requested = requested.setting(Part.EMAILS, options.access.emails)
         for lock, secret_name in options.access.locks.items():
@@ -119,11 +119,10 @@ def _requested_protection(
                 requested = requested.setting(
                     Part(lock), locks.stamp(lock, secret_name, secrets, host.entry.access)
                 )
-    if (
-        may_use_admin_login
-        and not requested.has_login
-        and (options.protection_unreadable or access_merge.has_other_login(options))
-    ):
+    if requested.has_login or not may_use_admin_login:
+        return requested
+    # The source may want a login that pic cannot set, so only administrators get in.
+    if options.protection_unreadable or access_merge.has_other_login(options):
         return replace(requested, sso=True)
     return requested
 
@@ -158,7 +157,7 @@ class _Protectors:
         (`is_inferred`). While pic waits for the host's source (`is_awaited`), any source that uses
         the host's proxy could adopt the host.
         """
-        if source.namespace in host.owners or self._is_served_heir(source, host):
+        if source.namespace in host.owners or self._is_next_owner_at_gateway(source, host):
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
             return False
@@ -175,7 +174,7 @@ class _Protectors:
             )
         return selection.class_of(source) in proxy.classes
 
-    def _is_served_heir(self, source: Ingress, host: HostSubject) -> bool:
+    def _is_next_owner_at_gateway(self, source: Ingress, host: HostSubject) -> bool:
         """Say whether the settings give a host to a route that its Gateway serves there already.
 
         Another hold may delay that move. Meanwhile the route's login and its block count.
@@ -183,7 +182,8 @@ class _Protectors:
         planned = host.planned
         if planned is None or source.namespace not in planned.tenants:
             return False
-        if self._settings.host_policy is None and not self._memory.limits.moves:
+        settings_allow_move = self._settings.host_policy is not None or self._memory.limits.moves
+        if not settings_allow_move:
             return False
         return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
 
@@ -200,7 +200,9 @@ class _Protectors:
             *(str(it.about) for it in owners if it.kind == names.GATEWAY),
         }
         for source in self.sources(host):
-            for parent in source.route.parents if source.route else ():
+            if not source.route:
+                continue
+            for parent in source.route.parents:
                 name = f"{parent.namespace}/{parent.name}"
                 is_listed = any(fnmatchcase(name, it.gateway) for it in self._settings.gateways)
                 if is_listed and parent.kind == names.GATEWAY:

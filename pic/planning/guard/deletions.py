@@ -96,7 +96,7 @@ class Deletions:
         for host in hosts.known.values():
             if host.id not in removed and _is_replaced(host):
                 by_id[host.id] = self._of_replacement(host, by_id[host.id])
-        self.changes = [change for of_one in by_id.values() for change in of_one]
+        self.changes = [change for of_subject in by_id.values() for change in of_subject]
 
     def _of_removal(self, host: HostSubject, changes: list[GuardedChange]) -> list[GuardedChange]:
         """Return the changes to hold for a host that no source keeps, given those found so far."""
@@ -112,13 +112,14 @@ class Deletions:
             self.closing[host.id] = f"{host.entry.since}/{host.entry.serial}"
         cause = self._desired.removal_reasons.get(host.live.key)
         why = cause.text if cause else "only another namespace asks for the host"
-        return [self._closing(host, f"{why}. Deleting the host {loss}. {_UNDO_REMOVAL}", loss)]
+        reason = f"{why}. Deleting the host {loss}. {_UNDO_REMOVAL}"
+        return [self._held_deletion(host, reason, loss)]
 
     def _held_anyway(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
         """Return a removal that is held for another cause, with what its approval would lose."""
         if change.verdict not in REMOVALS:
             return change
-        change = _naming(change, self._loss(host))
+        change = _with_loss_named(change, self._loss(host))
         return replace(change, meanwhile=_CLOSED) if host.is_closed else change
 
     def _of_replacement(
@@ -133,14 +134,20 @@ class Deletions:
             return changes
         if host.live and host.live.policy.private:
             # To leave the private network is a widening, which no limit may now let through.
-            passing = [it for it in self._verdicts.unapproved_widenings if it.subject.id == host.id]
-            return [replace(_naming(it, loss), ignores_limit=True) for it in changes + passing]
+            within_limit = [
+                it for it in self._verdicts.unapproved_widenings if it.subject.id == host.id
+            ]
+            return [
+                replace(_with_loss_named(it, loss), ignores_limit=True)
+                for it in changes + within_limit
+            ]
         # One approval covers all changes of the host. The entry of a closed host stays as it is, so
         # it could not keep the approval of only some.
         reason = f"a private host needs a new resource. Deleting the public one {loss}"
         reason = ". Besides, ".join((reason, *(it.reason for it in changes)))
         tokens = tuple(token for it in changes for token in it.tokens)
-        return [replace(self._closing(host, f"{reason}. {_UNDO_PRIVATE}", loss), tokens=tokens)]
+        deletion = self._held_deletion(host, f"{reason}. {_UNDO_PRIVATE}", loss)
+        return [replace(deletion, tokens=tokens)]
 
     def _loss(self, host: HostSubject) -> _Loss:
         """Return what the deletion of a host would lose."""
@@ -151,7 +158,7 @@ class Deletions:
         self.at_stake.add(host.id)
         return _Loss(tuple(hand_made.in_words(live, self._request.memory)), live.read_failure)
 
-    def _closing(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
+    def _held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
         """Return the held deletion of a host that is closed in the meantime."""
         is_refused = self._verdicts.nothing_survives and not host.is_closed
         change = replace(removal(Verdict.REMOVED, host, reason), loses=loss.in_digest)
@@ -165,7 +172,7 @@ def _is_replaced(host: HostSubject) -> bool:
     return effective_access.is_replaced(host.planned, host.live)
 
 
-def _naming(change: GuardedChange, loss: _Loss) -> GuardedChange:
+def _with_loss_named(change: GuardedChange, loss: _Loss) -> GuardedChange:
     """Return a change whose reason says what its approval would lose, if anything."""
     if not loss:
         return change

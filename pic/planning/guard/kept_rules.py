@@ -71,8 +71,8 @@ def _requested(host: HostSubject, desired: Desired, *, is_kept: bool) -> Request
     """
     if host.planned is None or (is_kept and host.is_moved_by(host.planned)):
         return None
-    of_plan = RequestedAccess(host.planned.spec.policy)
-    return desired.requested_access.get(host.planned.key, of_plan)
+    planned_access = RequestedAccess(host.planned.spec.policy)
+    return desired.requested_access.get(host.planned.key, planned_access)
 
 
 def _skips_login(in_force: AccessPolicy, asked: AccessPolicy) -> bool:

@@ -29,6 +29,7 @@ _SMALL_SHARE_BYTES = 32_000
 # What an entry may gain in any case: a login, a block, and the time and cause of a removal.
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
+_LIST_ITEM_BYTES = 64  # about what one tenant, or one approval at a proxy, adds to an entry
 
 
 def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
@@ -56,8 +57,10 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     ingresses = request.snapshot.sources_by_key()
     obstacles = dict(desired.obstacles)
     refused = list(desired.refused_records)
-    for entries in register.by_bucket().values() if register else ():
-        for entry, old in _left_out(*_fixed_and_optional(request, inventory, entries, resources)):
+    buckets = register.by_bucket().values() if register else ()
+    for entries in buckets:
+        fixed, optional = _fixed_and_optional(request, inventory, entries, resources)
+        for entry, old in _left_out(fixed, optional):
             message = (
                 f"the register has no room for {entry.host}. A new host is not exposed, and an"
                 " existing host stays as it is. Shorten the access rules in namespace"
@@ -126,14 +129,13 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     """
     register = request.memory.register
     extra_bytes: Counter[str] = Counter()
-    for host, access, tenants in (
-        *[(it.host, it.access, (*it.tenants, *it.shared)) for it in register.hosts.values()],
-        *[(it.host, it.spec.access, it.tenants) for it in desired.resources],
-    ):
-        if access is not NO_ACCESS or tenants:
-            # A tenant, or the token of an approved route at a proxy (`shared`), takes about 64
-            # bytes.
-            more = len(bucket_data.encoded(as_json(access))) + 64 * len(tenants)
+    # An entry lists the namespaces that own a host behind a Gateway (`tenants`), and the approvals
+    # at its proxy (`shared`).
+    stored = [(it.host, it.access, (*it.tenants, *it.shared)) for it in register.hosts.values()]
+    planned = [(it.host, it.spec.access, it.tenants) for it in desired.resources]
+    for host, access, list_items in (*stored, *planned):
+        if access is not NO_ACCESS or list_items:
+            more = len(bucket_data.encoded(as_json(access))) + _LIST_ITEM_BYTES * len(list_items)
             extra_bytes[host] = max(extra_bytes[host], more)
     for host, entry in register.hosts.items():
         if entry.unmanaged is not OPEN:

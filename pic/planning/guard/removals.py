@@ -39,9 +39,10 @@ def beyond_limits(
         live: How many of that kind each namespace has live. It counts if the register has fewer.
         returning: The names that their owners ask for. Their earlier removals no longer count.
     """
-    names = {*returning, *(removal.name for removal in removals)}
+    # A name that is removed again counts only once.
+    ignored_names = {*returning, *(removal.name for removal in removals)}
     removed_earlier = Counter(
-        _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in names
+        _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in ignored_names
     )
     removed_now = Counter(removal.namespace for removal in removals)
     registered_counts = Counter(_namespace(entry) for entry in entries if not removed_at(entry))
@@ -52,11 +53,12 @@ def beyond_limits(
     # The namespaces that are over their own limit.
     over_limit = {it for it in removed_now if removed_now[it] + removed_earlier[it] > limits[it]}
     # Held removals do not count towards the total, and no namespace adds more than its own limit.
-    total = sum(
-        min(removed_earlier[it] + (0 if it in over_limit else removed_now[it]), limits[it])
-        for it in limits
-    )
-    if total > memory.limits.removals(max(registered_counts.total(), sum(live.values()))):
+    total = 0
+    for namespace, limit in limits.items():
+        passing = 0 if namespace in over_limit else removed_now[namespace]
+        total += min(removed_earlier[namespace] + passing, limit)
+    stack_limit = memory.limits.removals(max(registered_counts.total(), sum(live.values())))
+    if total > stack_limit:
         return list(removals)
     return [removal for removal in removals if removal.namespace in over_limit]
 

@@ -14,6 +14,7 @@ from pic.model.backends import Backend
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import OPEN
+from pic.model.reach import PathRoute
 from pic.model.register import GoneBy, HostEntry, moment
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
@@ -38,7 +39,7 @@ def with_inherited_entries(
     added = [it for it in desired.resources if not it.adopts and _is_new(it, request)]
     if not added:
         return request
-    old_hosts = list(_protected(removed, memory, inventory))
+    old_hosts = list(_protected_entries(removed, memory, inventory))
     for new in added:
         routes = desired.behind_proxy.get(new.host, ())
         old_names = [
@@ -54,14 +55,16 @@ def with_inherited_entries(
     return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
 
 
-def _protected(removed: Sequence[str], memory: Memory, inventory: Inventory) -> Iterator[HostEntry]:
+def _protected_entries(
+    removed: Sequence[str], memory: Memory, inventory: Inventory
+) -> Iterator[HostEntry]:
     """Yield the entry of each removed host whose protection pic remembers, with all of that."""
     for host in removed:
         entry = memory.register.hosts[host]
-        lives = inventory.ours_for(host)
-        if lives and lives[0].is_observed:
-            entry = with_protection_by_others(entry, effective_access.approved(entry, lives))
-        elif lives and not (entry.proxy and entry.proxy.logins):
+        live_objects = inventory.ours_for(host)
+        if live_objects and live_objects[0].is_observed:
+            entry = with_protection_by_others(entry, effective_access.approved(entry, live_objects))
+        elif live_objects and not (entry.proxy and entry.proxy.logins):
             continue  # pic sees no dashboard behind an operator's object.
         # A hold makes a login from the dashboard pic's own, so every protection counts.
         if memory.remembers_protection(entry):
@@ -82,14 +85,19 @@ def _have_successors(
     """
     memory = request.memory
     old = old_names[0]
-    since = min(_left_at(it, memory) for it in old_names)
+    first_removal = min(_left_at(it, memory) for it in old_names)
     successors = 0
     for resource in desired.resources:
         if not _has_source(resource, desired.behind_proxy.get(resource.host, ()), old):
             continue
         entry = memory.register.hosts.get(resource.host)
-        if entry and moment(entry.since) >= since and inventory.ours_for(entry.host):
-            successors += _has_backend(resource, inventory.ours_for(old.host), request.snapshot)
+        is_published_since = (
+            entry and moment(entry.since) >= first_removal and inventory.ours_for(entry.host)
+        )
+        if not is_published_since:
+            continue
+        if _has_backend(resource, inventory.ours_for(old.host), request.snapshot):
+            successors += 1
     return successors >= len(old_names)
 
 
@@ -111,16 +119,24 @@ def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
     return not old.tenants and any(it.entry == old.source for it in new.owners)
 
 
-def _has_backend(new: Resource, lives: Sequence[LiveResource], snapshot: Snapshot) -> bool:
-    """Say whether a new host may reach a backend of a removed one, whose objects are `lives`."""
-    if not lives:
+def _has_backend(new: Resource, live_objects: Sequence[LiveResource], snapshot: Snapshot) -> bool:
+    """Say whether a new host may reach a backend of a removed host, which has `live_objects`."""
+    if not live_objects:
         return True  # The old name is gone or was held itself, so its backends are unknown.
-    # pic may not have read the paths of a host that it removes, so only the addresses count.
-    before, after = (
-        reached.of_targets({Backend(it.ip, it.port) for it in host.spec.targets}, snapshot, [0])
-        for host in (lives[0], new)
-    )
-    return len(reach.gained(before, after)) < len(set(after))
+    old_routes = _routes_without_paths(live_objects[0], snapshot)
+    new_routes = _routes_without_paths(new, snapshot)
+    to_other_backends = reach.gained(old_routes, new_routes)
+    return len(to_other_backends) < len(set(new_routes))
+
+
+def _routes_without_paths(host: Resource | LiveResource, snapshot: Snapshot) -> list[PathRoute]:
+    """Return the routes of a host as if each of its backends served the whole host.
+
+    pic may not have read the paths of a host that it removes, so only the addresses count.
+    """
+    backends = {Backend(it.ip, it.port) for it in host.spec.targets}
+    # These backends have the default site 0. Their addresses are read as those of the cluster.
+    return reached.of_targets(backends, snapshot, cluster_sites=[0])
 
 
 def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
@@ -130,7 +146,9 @@ def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
     """
     last = memory.last_entry(new.host)
     if last and (memory.remembers_protection(last) or moves.is_move(last, new)):
-        return replace(last, unmanaged=old.unmanaged) if last.unmanaged == OPEN else last
+        if last.unmanaged == OPEN:
+            return replace(last, unmanaged=old.unmanaged)
+        return last
     # Time and serial belong to the name: digests cover them, and the older stack wins a conflict.
     own = memory.register.hosts.get(new.host) or HostEntry(new.host, *new.key)
     return HostEntry(

@@ -40,11 +40,11 @@ def changes(
     servers_by_name = by_name(request)
     if not servers_by_name:
         return
-    new_subjects = (
-        _new_hosts(subjects)
-        if isinstance(subjects, HostSubjects)
-        else _new_records(request, subjects)
-    )
+    new_subjects: Iterator[tuple[HostSubject | RecordSubject, str, str]]
+    if isinstance(subjects, HostSubjects):
+        new_subjects = _new_hosts(subjects)
+    else:
+        new_subjects = _new_records(request, subjects)
     for subject, new_state, source in new_subjects:
         # The id of a record is its host with a suffix, such as `/A`.
         server = servers_by_name.get(servers.key_of(subject.id.partition("/")[0]))
@@ -64,9 +64,10 @@ def by_name(request: PlanRequest) -> dict[str, Server]:
         (settings.pihole_server_name, Server.PIHOLE),
         (settings.pangolin_url, Server.PANGOLIN),
     )
-    servers_by_name = {
-        servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))
-    }
+    servers_by_name = {}
+    for url, server in addresses:
+        if name := servers.name_in(url):
+            servers_by_name[servers.key_of(name)] = server
     return {**servers_by_name, **request.snapshot.servers}
 
 

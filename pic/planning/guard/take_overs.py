@@ -46,10 +46,11 @@ def with_reach(
         dropped = _listed(routes.dropped, planned)
         if not gained and not dropped:
             continue
-        listed = f"{gained} without {dropped}".strip() if dropped else gained
+        new_backends = f"{gained} without {dropped}".strip() if dropped else gained
         reason = _reason(gained, dropped, is_read=detail is not None)
         every_site = [it.id for it in snapshot.published.sites]
-        if reached.compare(detail, planned, snapshot, virtual_host, every_site) == ([], []):
+        if_all_resolve = reached.compare(detail, planned, snapshot, virtual_host, every_site)
+        if not if_all_resolve.gained and not if_all_resolve.dropped:
             reason += (
                 ". Its targets lead there already if their site resolves the cluster's names, which"
                 f" {wording.setting('clusterSites')} can say"
@@ -59,11 +60,12 @@ def with_reach(
             reason += f". The host would lose {', '.join(planned.losses)}"
         others = [it for it in found if it.subject.id == host.id]
         found = [it for it in found if it.subject.id != host.id]
+        new_values = (new_backends, *(it.difference[1] for it in others))
         found.append(
             GuardedChange(
                 Verdict.WEAKENED,
                 host,
-                ("backends", "; ".join((listed, *(it.difference[1] for it in others)))),
+                ("backends", "; ".join(new_values)),
                 ". Besides, ".join((reason, *(it.reason for it in others))),
                 tokens=tuple(token for it in others for token in it.tokens),
                 cause="".join(it.cause for it in others),

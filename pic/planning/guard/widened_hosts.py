@@ -61,7 +61,8 @@ def changes(
     """
     ingresses = request.snapshot.sources_by_key()
     for name, resource in hosts.planned.items():
-        if (host := hosts.with_history(resource)) is None:
+        host = hosts.with_history(resource)
+        if host is None:
             continue
         before = host.approved
         wanted = effective_access.after(resource, host.current)
@@ -70,9 +71,9 @@ def changes(
         if needing_approval(before, wanted):
             # A move's approval covers the login and the block, and an older CRD cannot keep them.
             guards_login_and_block = name not in moving and request.snapshot.schema.protection
-            asked = change_reasons.with_routes(resource, desired, ingresses)
+            with_routes = change_reasons.with_routes(resource, desired, ingresses)
             widened = _WidenedHost(
-                host, asked, wanted, ingresses, guards_login_and_block=guards_login_and_block
+                host, with_routes, wanted, ingresses, guards_login_and_block=guards_login_and_block
             )
             for change in widened.changes(before):
                 reworded = _with_allow_list_reason(request, change, ingresses)
@@ -188,8 +189,10 @@ class _WidenedHost:
         # So does any widening of a resource that pic takes over, since others have protected it.
         is_taken_over = bool(self.host.current and self.host.current.offered)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
-        locks = [LOCKS[it] for it in before.locks if it not in self.host.entry.access.locks]
-        note = _UNMANAGED_NOTE.format("".join(f", such as its {it}" for it in locks[:1]))
+        own_locks = self.host.entry.access.locks
+        unmanaged_locks = [LOCKS[it] for it in before.locks if it not in own_locks]
+        example = f", such as its {unmanaged_locks[0]}" if unmanaged_locks else ""
+        note = _UNMANAGED_NOTE.format(example)
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
             older = older_differences.get(change.ends_login_or_block)
@@ -247,18 +250,17 @@ class _WidenedHost:
         host = self.host
         what = " and ".join(lost)
         locks = host.entry.access.locks
-        lost_annotations = [change_reasons.BLOCK] if BLOCK in lost else []
-        if LOGIN in lost:
-            lost_annotations += (SECRET_REFS[it] for it in locks)
-            if host.entry.sso or not locks:
-                lost_annotations.append(change_reasons.SSO)
+        lost_annotations = self._annotations_for(lost)
         details = change_reasons.unasked(self.resource, self.ingresses, lost_annotations).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
         # `dropped` is empty if pic is not sure that an annotation was removed.
         reason = change_reasons.dropped(self.resource, self.ingresses, lost_annotations, host.entry)
         if not reason:
-            reason = f"no {kinds} asks for the {what}{details and '. '}{details}"
-        reason = change_reasons.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
+            reason = f"no {kinds} asks for the {what}"
+            if details:
+                reason += f". {details}"
+        if LOGIN in lost:
+            reason = change_reasons.of_login(reason, host.entry, host.live)
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
         if lost == [LOGIN] and change_reasons.SSO not in lost_annotations:
@@ -279,6 +281,19 @@ class _WidenedHost:
             meanwhile=meanwhile,
         )
 
+    def _annotations_for(self, lost: Collection[str]) -> list[str]:
+        """Return the annotations that would ask for the host's lost `BLOCK` or `LOGIN` again."""
+        entry = self.host.entry
+        keys = []
+        if BLOCK in lost:
+            keys.append(change_reasons.BLOCK)
+        if LOGIN in lost:
+            locks = entry.access.locks
+            keys += [SECRET_REFS[it] for it in locks]
+            if entry.sso or not locks:
+                keys.append(change_reasons.SSO)
+        return keys
+
     def _visibility_change(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
         """Return the single change for a host that becomes private, or stops being private.
 
@@ -290,12 +305,12 @@ class _WidenedHost:
         if self.wanted.private:
             kept_while_held = "login on the internet"
             label_prefix = ""
-        # The first label is for reports, and the second for the digests of release 0.2.
-        labels = protections.shown(self.wanted), protections.token(self.resource.spec.policy)
+        label = protections.shown(self.wanted)
+        # Release 0.2 hashed other words for the access, and its digests still approve the change.
+        label_0_2 = protections.token(self.resource.spec.policy)
         _, widenings_in_words = _difference(found)
-        difference, difference_0_2 = (
-            (kept_while_held, f"{widenings_in_words} ({label_prefix}{it})") for it in labels
-        )
+        difference = kept_while_held, f"{widenings_in_words} ({label_prefix}{label})"
+        difference_0_2 = kept_while_held, f"{widenings_in_words} ({label_prefix}{label_0_2})"
         change = self._other_widenings(difference, difference_0_2, found, frozenset(Part))
         if BLOCK in lost:
             return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")
@@ -358,9 +373,8 @@ def _difference(found: Sequence[Widening]) -> Difference:
 
     Both are text, such as `("roles", "role Devs added")`.
     """
-    # `_STAYS` has the words for each part of a policy.
-    stays = " and ".join(dict.fromkeys(_STAYS[it.part] for it in found))
-    return stays, ", ".join(it.token for it in found)
+    kept_while_held = " and ".join(dict.fromkeys(_STAYS[it.part] for it in found))
+    return kept_while_held, ", ".join(it.token for it in found)
 
 
 def report_unapproved(

@@ -37,11 +37,11 @@ def change(
     another lost filter only if Pangolin lets strangers in. There is no widening if the host is held
     anyway.
     """
-    # `passed` gives the address of a proxy, and the logins and other filters that visitors pass
-    # there. `before` has those for the old proxy, and `after` for the new one.
+    # `before` has the address, logins and other filters of the old proxy, and `after` of the new.
     before = host.entry.proxy
     virtual_host = virtual_hosts.at(planned)
-    if host.live and (live_virtual_host := virtual_hosts.at(host.live)):
+    live_virtual_host = virtual_hosts.at(host.live) if host.live else None
+    if live_virtual_host:
         if virtual_host is None or virtual_host.proxy.address != live_virtual_host.proxy.address:
             # The host leaves its proxy, and the register may lack a login that it had there. So add
             # the filters of its Ingresses, even if they now have another class.
@@ -59,13 +59,12 @@ def change(
         lost |= set(before.filters) - set(after.filters)
     if not lost:
         return None
-    what = " and ".join(sorted(lost))
+    lost_names = " and ".join(sorted(lost))
     backends = moves.backends_in_words(planned.spec)
-    reason = f"the host would lead to {backends}, so visitors would no longer pass {what}"
+    reason = f"the host would lead to {backends}, so visitors would no longer pass {lost_names}"
     # This describes the host while the change is held.
-    stays = f"way through {before.address}" if host.live else "unpublished state"
-    difference = stays, f"{backends} without {what}"
-    # The register keeps the token once the change is approved, so that it is asked only once.
-    return GuardedChange(
-        Verdict.WEAKENED, host, difference, reason, tokens=(f"detour@{digest_of(*difference)[:8]}",)
-    )
+    kept_while_held = f"way through {before.address}" if host.live else "unpublished state"
+    difference = kept_while_held, f"{backends} without {lost_names}"
+    # The register keeps this token once the change is approved, so that pic asks only once.
+    token = f"detour@{digest_of(*difference)[:8]}"
+    return GuardedChange(Verdict.WEAKENED, host, difference, reason, tokens=(token,))

@@ -71,31 +71,33 @@ class ProxyLogins:
         names = {it.name for it in self.filters.missed}
         if self.opened:
             names.update(set(self.before.logins) - self.names)
-        gone = " and ".join(sorted(names)) or "a login"
+        lost_names = " and ".join(sorted(names)) or "a login"
         routes = " and ".join(it.shown for it in by_object(self.lost))
-        reason = f"the proxy no longer has {gone} in front of {routes}"
-        stays = "protection" if host.live else "unpublished state"
+        reason = f"the proxy no longer has {lost_names} in front of {routes}"
+        kept_while_held = "protection" if host.live else "unpublished state"
+        difference = kept_while_held, "public"
         return GuardedChange(
-            Verdict.WEAKENED, host, (stays, "public"), reason, tokens=(self.token,), cause=gone
+            Verdict.WEAKENED, host, difference, reason, tokens=(self.token,), cause=lost_names
         )
 
-    def added_to(self, entry: ProxyEntry, *, is_lost: bool) -> ProxyEntry:
+    def added_to(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
         """Return an entry with the filters and marks that the register must keep.
 
-        It keeps the marks of an absent route. `is_lost` says that nobody has approved a loss yet,
-        and then it keeps what was lost too.
+        The entry keeps the marks of a route that is absent for now. With `has_unapproved_loss`, it
+        keeps the lost logins and their marks too, so that the next run finds the same loss.
         """
         names = {*entry.logins, *self.names}
-        earlier = set(self.before.protected) - self.marks
-        if self.is_undecided or (is_lost and self.opened):
+        earlier_marks = set(self.before.protected) - self.marks
+        if self.is_undecided or (has_unapproved_loss and self.opened):
             names.update(self.before.logins)
         else:
-            earlier -= self.open_marks
-        marks = [*sorted(self.marks), *sorted(earlier - {_NO_MARK})][:_MOST_MARKS]
+            earlier_marks -= self.open_marks
+        # The present marks come first, so the earlier ones are cut off if there are too many.
+        marks = [*sorted(self.marks), *sorted(earlier_marks - {_NO_MARK})][:_MOST_MARKS]
         if names and not marks:
             marks = [_NO_MARK]
         entry = replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(marks)))
-        return self.filters.added_to(entry, is_missed=is_lost)
+        return self.filters.added_to(entry, has_unapproved_loss=has_unapproved_loss)
 
 
 def compared(
@@ -121,29 +123,31 @@ def compared(
     if before.logins and not before.protected:
         before = replace(before, protected=(HOST_MARK,))
     routes = RouteMarks(virtual_host, owners)
-    logins = {route: _logins(filters, before) for route, filters in routes.filters.items()}
-    for route in routes.left(before.protected, {it for it in logins if logins[it]}):
-        found = routes.filters[route]
+    logins = {route: _login_names(filters, before) for route, filters in routes.filters.items()}
+    with_login = {route for route, names in logins.items() if names}
+    for route in routes.left(before.protected, with_login):
+        filters = routes.filters[route]
         # The next run counts a replacement like any login, so this run must do so too.
-        logins[route] = {it.filter.name for it in found if may_replace_login(it, before)}
-    covered = {it for it in logins if logins[it]}
-    left = routes.left(before.protected, covered)
+        logins[route] = {it.filter.name for it in filters if may_replace_login(it, before)}
+    with_login_or_replacement = {route for route, names in logins.items() if names}
+    lost_their_login = routes.left(before.protected, with_login_or_replacement)
     # A policy is named after its kind. If pic may not list that kind, the login may still be there.
-    is_unread = any(it.partition(" ")[0] in unlisted for it in before.logins)
+    login_may_be_hidden = any(it.partition(" ")[0] in unlisted for it in before.logins)
+    opened: list[ProxyRoute] = []
+    if not login_may_be_hidden:
+        opened = [it for it in lost_their_login if strangers.can_reach(it.rule.paths, policy)]
     return ProxyLogins(
         names=set().union(*logins.values()),
-        marks=set(routes.to_remember(covered)),
-        open_marks=routes.of_others(covered),
+        marks=set(routes.to_remember(with_login_or_replacement)),
+        open_marks=routes.of_others(with_login_or_replacement),
         before=before,
-        opened=[]
-        if is_unread
-        else [it for it in left if strangers.can_reach(it.rule.paths, policy)],
-        is_undecided=is_unread or policy.blocked,
+        opened=opened,
+        is_undecided=login_may_be_hidden or policy.blocked,
         filters=FilterHistory(routes, before, policy, unlisted),
     )
 
 
-def _logins(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
+def _login_names(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
     """Return the names of the logins among some filters.
 
     A former login still counts if pic cannot read it now, or gives it another kind.

@@ -65,54 +65,60 @@ class FilterHistory:
         self._before = before
         self._policy = policy
         self._unlisted = unlisted
-        self._covered: dict[FilterId, set[ProxyRoute]] = {}
+        self._routes_by_filter: dict[FilterId, set[ProxyRoute]] = {}
         for route, filters in routes.filters.items():
             # An address list with a `doubt` is one that this proxy probably does not apply.
             for filter_id in (_id_of(it) for it in filters if not it.doubt):
-                if self._counts(filter_id):
-                    self._covered.setdefault(filter_id, set()).add(route)
-        self._remembered = {
+                if self._is_followed(filter_id):
+                    self._routes_by_filter.setdefault(filter_id, set()).add(route)
+        self._remembered_marks = {
             (it.name, it.kind): set(it.marks)
             for it in before.passed
-            if self._counts((it.name, it.kind))
+            if self._is_followed((it.name, it.kind))
         }
-        self._left = {it: self._left_by(it) for it in self._remembered}
-        self.missed = [
-            MissedFilter(name, kind == FilterKind.LOGIN, reached)
-            for name, kind in self._remembered
-            if (reached := self._missing((name, kind)))
-        ]
+        self._left_routes = {it: self._left_by(it) for it in self._remembered_marks}
+        self.missed: list[MissedFilter] = []
+        for name, kind in self._remembered_marks:
+            if exposed := self._exposed_routes((name, kind)):
+                self.missed.append(MissedFilter(name, kind == FilterKind.LOGIN, exposed))
 
-    def added_to(self, entry: ProxyEntry, *, is_missed: bool) -> ProxyEntry:
+    def added_to(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
         """Return an entry with the filters that the register must keep.
 
-        It keeps the marks of an absent route. `is_missed` says that nobody has approved the present
-        losses, and then it keeps those too.
+        The entry keeps the marks of a route that is absent for now. With `has_unapproved_loss`, it
+        also keeps those of the routes that have lost a filter, so that the next run finds the loss.
         """
         passed = []
-        # If there are too many, the logins stay, and then the filters that routes have now.
-        filter_ids = sorted(
-            self._covered.keys() | self._remembered.keys(),
-            key=lambda it: (it[1] != FilterKind.LOGIN, it not in self._covered, it),
-        )
-        for filter_id in filter_ids:
+        filter_ids = self._routes_by_filter.keys() | self._remembered_marks.keys()
+        for filter_id in sorted(filter_ids, key=self._most_important_first):
+            name, kind = filter_id
             # pic blocks a host for an address list, and the end of that block is a hold already.
             is_new_list = (
-                filter_id[1] == FilterKind.ADDRESS_LIST and filter_id not in self._remembered
+                kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_marks
             )
             if is_new_list and self._policy.blocked:
                 continue
-            covered = self._covered.get(filter_id, set())
-            unsettled = self._undecided(filter_id)
-            if is_missed:
-                unsettled += self._missing(filter_id)
-            ended = self._routes.of_others(covered) - self._routes.of(unsettled)
-            earlier = sorted(self._remembered.get(filter_id, set()) - ended)
-            if marks := [*dict.fromkeys((*self._routes.to_remember(covered), *earlier))]:
-                passed.append(PassedFilter(*filter_id, tuple(sorted(marks[:_MOST_MARKS]))))
+            covered = self._routes_by_filter.get(filter_id, set())
+            unsettled = self._undecided_routes(filter_id)
+            if has_unapproved_loss:
+                unsettled += self._exposed_routes(filter_id)
+            # Forget a route without the filter, unless its loss is undecided or unapproved.
+            marks_to_forget = self._routes.of_others(covered) - self._routes.of(unsettled)
+            earlier_marks = sorted(self._remembered_marks.get(filter_id, set()) - marks_to_forget)
+            marks = list(dict.fromkeys((*self._routes.to_remember(covered), *earlier_marks)))
+            if marks:
+                passed.append(PassedFilter(name, kind, tuple(sorted(marks[:_MOST_MARKS]))))
         return replace(entry, passed=tuple(sorted(passed[:_MOST_FILTERS])))
 
-    def _counts(self, filter_id: FilterId) -> bool:
+    def _most_important_first(self, filter_id: FilterId) -> tuple[bool, bool, FilterId]:
+        """Return a sort key that puts logins first, and then the filters that routes have now.
+
+        The register has room for only `_MOST_FILTERS` filters of a host, and keeps the first ones.
+        """
+        _, kind = filter_id
+        return kind != FilterKind.LOGIN, filter_id not in self._routes_by_filter, filter_id
+
+    def _is_followed(self, filter_id: FilterId) -> bool:
         """Say whether pic follows a filter.
 
         An unread object counts only while pic may not list its kind. Otherwise it does not exist,
@@ -123,8 +129,8 @@ class FilterHistory:
 
     def _left_by(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a remembered filter has left, with nothing in its place."""
-        marks = self._remembered[filter_id]
-        covered = self._covered.get(filter_id, set())
+        marks = self._remembered_marks[filter_id]
+        covered = self._routes_by_filter.get(filter_id, set())
         replaced = {it for it in self._routes.left(marks, covered) if self._has_successor(it)}
         return self._routes.left(marks, covered | replaced)
 
@@ -132,24 +138,25 @@ class FilterHistory:
         """Say whether a route has a new filter that may stand in for one that has left."""
         for found in self._routes.filters[route]:
             filter_id = _id_of(found)
-            is_new = self._remembered.get(filter_id, set()).isdisjoint(self._routes.of([route]))
-            if is_new and self._counts(filter_id) and may_replace_login(found, self._before):
+            earlier_marks = self._remembered_marks.get(filter_id, set())
+            is_new = earlier_marks.isdisjoint(self._routes.of([route]))
+            if is_new and self._is_followed(filter_id) and may_replace_login(found, self._before):
                 return True
         return False
 
-    def _missing(self, filter_id: FilterId) -> list[ProxyRoute]:
+    def _exposed_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a filter has surely left, and that strangers can reach."""
-        undecided = self._undecided(filter_id)
+        undecided = self._undecided_routes(filter_id)
         return [
             route
-            for route in self._left.get(filter_id, ())
+            for route in self._left_routes.get(filter_id, ())
             if route not in undecided and strangers.can_reach(route.rule.paths, self._policy)
         ]
 
-    def _undecided(self, filter_id: FilterId) -> list[ProxyRoute]:
+    def _undecided_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes for which only a later run can tell whether a filter is missed."""
         name, kind = filter_id
-        left = self._left.get(filter_id, [])
+        left = self._left_routes.get(filter_id, [])
         if self._policy.blocked:
             return [*left]
         if kind == _UNREAD:
@@ -183,7 +190,9 @@ def _id_of(found: RouteFilter) -> FilterId:
     if found.filter.is_unread and _object_kind(name) in (MIDDLEWARE, TRAEFIK_SERVICE):
         return name, _UNREAD
     # Whether an annotation is unlisted or unknown depends on `pic:foreignProtection`.
-    return name, (FilterKind.UNKNOWN if kind is FilterKind.UNLISTED else kind).value
+    if kind is FilterKind.UNLISTED:
+        return name, FilterKind.UNKNOWN.value
+    return name, kind.value
 
 
 def _object_kind(name: str) -> str:

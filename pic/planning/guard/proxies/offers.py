@@ -15,9 +15,10 @@ class ProxyOffers:
     def __init__(self, offers: Sequence[GuardedChange], digests: Digests) -> None:
         self._digests = digests
         self._offers = {(it.subject.id, it.verdict): it for it in offers}
-        self._for_all = {
-            alike[0].cause: (digest, len(alike))
-            for digest, alike in digests.for_all(offers).items()
+        # For each cause that several hosts share: one digest for them all, and their number.
+        self._digest_and_count_by_cause = {
+            same_cause[0].cause: (digest, len(same_cause))
+            for digest, same_cause in digests.for_all(offers).items()
         }
 
     def of(self, host: str, verdict: Verdict) -> GuardedChange | None:
@@ -31,10 +32,12 @@ class ProxyOffers:
         if offer is None:
             message += ". The host stays at this proxy until you approve its held change"
             return Notice(reason, about, message, host)
-        for_all, count = self._for_all.get(offer.cause, ("", 1))
-        remedy = Approve(self._digests.of(offer), for_all)
-        if for_all:
-            step = wording.step(Approve(for_all))
+        digest_for_all, count = self._digest_and_count_by_cause.get(offer.cause, ("", 1))
+        remedy = Approve(self._digests.of(offer), digest_for_all)
+        if digest_for_all:
+            step = wording.step(Approve(digest_for_all))
             message += f". To accept it for all {count:,} hosts with this cause, {step}"
-        message += f". To accept it{' for this host' if for_all else ''}, {wording.step(remedy)}"
+            message += f". To accept it for this host, {wording.step(remedy)}"
+        else:
+            message += f". To accept it, {wording.step(remedy)}"
         return Notice(reason, about, message, host, remedy=remedy)

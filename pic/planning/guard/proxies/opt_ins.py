@@ -55,7 +55,7 @@ class OptIns:
         policy: AccessPolicy,
         sources: Collection[Ref],
         owners: Collection[str],
-        on_their_own: Collection[str],
+        needing_own_opt_in: Collection[str],
     ) -> Iterator[ExposedItem]:
         """Yield each served route that needs an approval.
 
@@ -68,20 +68,21 @@ class OptIns:
             policy: Whom Pangolin lets into the host.
             sources: The objects that ask for the host, and so need no approval.
             owners: The namespaces that own the host.
-            on_their_own: The `mark` of each route that its namespace does not opt in for.
+            needing_own_opt_in: The `mark` of each route that its namespace does not opt in for.
         """
         for served in virtual_host.served:
             if served.about in sources or _only_redirects(served):
                 continue
-            is_owner = served.about.namespace in owners and served.mark not in on_their_own
-            if not self._opts_in(served, virtual_host.proxy, policy, is_owner=is_owner):
-                yield _exposed(served, policy, served.shown)
-            elif served.about.namespace not in owners and self._is_forbidden(
-                served, virtual_host.host
+            is_of_owner = served.about.namespace in owners
+            opts_in_by_namespace = is_of_owner and served.mark not in needing_own_opt_in
+            if not self._opts_in(
+                served, virtual_host.proxy, policy, opts_in_by_namespace=opts_in_by_namespace
             ):
+                yield _exposed_item(served, policy, served.shown)
+            elif not is_of_owner and self._is_forbidden(served, virtual_host.host):
                 # The route has opted in, but the platform team has not given it this host.
                 refusal = f"which {wording.setting('hostPolicy')} does not allow"
-                yield _exposed(served, policy, f"{served.shown}, {refusal}")
+                yield _exposed_item(served, policy, f"{served.shown}, {refusal}")
         if self._settings.namespaces:
             setting = wording.setting("namespaces")
             words = f"any route for it outside {setting}, which pic does not read"
@@ -95,7 +96,12 @@ class OptIns:
         return selection.policy_refusal(host, served.about.namespace, self._settings) is not None
 
     def _opts_in(
-        self, served: ServedObject, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
+        self,
+        served: ServedObject,
+        proxy: Proxy,
+        policy: AccessPolicy,
+        *,
+        opts_in_by_namespace: bool,
     ) -> bool:
         """Say whether an object may be exposed, and asks for no more protection than the host has.
 
@@ -104,16 +110,12 @@ class OptIns:
         """
         route = next((it for it in served.routes if _is_meant_for(it, proxy)), served.routes[0])
         options = self._options(route)
-        # An object that is switched off, or has an unreadable annotation (`holds`), never opts in.
-        if (
-            options.holds
-            or options.protection_unreadable
-            or options.enabled in (Switch.OFF, Switch.UNREADABLE)
-        ):
+        has_unreadable_annotation = options.holds or options.protection_unreadable
+        if has_unreadable_annotation or options.enabled in (Switch.OFF, Switch.UNREADABLE):
             return False
         # Another class or Gateway says that the route is meant for other visitors.
         opts_in_implicitly = _is_meant_for(route, proxy) and (
-            is_owner or route.listener is not None
+            opts_in_by_namespace or route.listener is not None
         )
         if options.enabled is not Switch.ON and not opts_in_implicitly:
             return False
@@ -141,26 +143,28 @@ def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
 def _options(route: ProxyRoute) -> IngressOptions:
     """Return what pic's annotations on a route ask for. It inherits `enabled` from its Gateway."""
     written = dict(route.annotations)
-    enabled = f"{PREFIX}enabled"
-    if route.listener and enabled in route.listener.gateway.source.annotations:
-        written.setdefault(enabled, route.listener.gateway.source.annotations[enabled])
+    enabled_key = f"{PREFIX}enabled"
+    if route.listener:
+        of_gateway = route.listener.gateway.source.annotations
+        if enabled_key in of_gateway:
+            written.setdefault(enabled_key, of_gateway[enabled_key])
     return annotations.read(written, route.source.labels if route.source else {})
 
 
-def _exposed(served: ServedObject, policy: AccessPolicy, words: str) -> ExposedItem:
+def _exposed_item(served: ServedObject, policy: AccessPolicy, words: str) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
     An approval that was given while the host kept strangers out does not cover them. Nor does
     one for the few whom a rule lets skip the login cover everyone.
     """
     written = served.routes[0].annotations.items()
-    annotated = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
-    approvals = approval_tokens(served.routes, *annotated)
+    pic_annotations = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
+    approvals = approval_tokens(served.routes, *pic_annotations)
     if strangers.can_enter(policy):
-        approvals |= approval_tokens(served.routes, *annotated, "strangers")
+        approvals |= approval_tokens(served.routes, *pic_annotations, "strangers")
     if policy.level is AccessLevel.PUBLIC:
-        approvals |= approval_tokens(served.routes, *annotated, "everyone")
-    token = token_for(served.about, *sorted(served.paths), *annotated)
+        approvals |= approval_tokens(served.routes, *pic_annotations, "everyone")
+    token = token_for(served.about, *sorted(served.paths), *pic_annotations)
     return ExposedItem(token, approvals, served.about.title, words)
 
 

@@ -59,7 +59,9 @@ class RouteMarks:
 def _marks(route: ProxyRoute, host: str) -> set[str]:
     """Return the marks of a route. A wildcard route or a default backend has none for the host."""
     marks = {mark_of(route.about), *_path_marks(route)}
-    return marks | {HOST_MARK} if route.host == host else marks
+    if route.host == host:
+        marks.add(HOST_MARK)
+    return marks
 
 
 def _path_marks(route: ProxyRoute) -> set[str]:

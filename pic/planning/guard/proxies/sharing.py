@@ -56,7 +56,7 @@ class SharedHostGuard:
         self.changes: list[GuardedChange] = []
         self.offers: list[GuardedChange] = []
         # The hosts that are blocked until the loss of their proxy's login is approved.
-        self._without_login: set[str] = set()
+        self._blocked_for_lost_login: set[str] = set()
         self._is_strict = request.settings.foreign_protection is ForeignProtection.HOLD
         self._can_block = request.snapshot.schema.protection
         for planned in hosts.planned.values():
@@ -78,41 +78,43 @@ class SharedHostGuard:
         """
         # This is any earlier form of the host, even one that is being deleted or taken over.
         former_host = self._hosts.with_history(planned)
-        bypass = bypasses.change(former_host, planned, self._virtual_hosts) if former_host else None
-        if bypass and not self._approved(planned).issuperset(bypass.tokens):
-            self.changes.append(bypass)
-        if not (virtual_host := self._virtual_hosts.at(planned)):
+        if former_host:
+            bypass = bypasses.change(former_host, planned, self._virtual_hosts)
+            if bypass and not self._approved_tokens(planned).issuperset(bypass.tokens):
+                self.changes.append(bypass)
+        virtual_host = self._virtual_hosts.at(planned)
+        if virtual_host is None:
             return
         # This is None unless the host is live or in the register.
         known_host = self._hosts.known.get(planned.host)
         # No visitor reaches the proxy through a closed host, so it counts as one that returns.
         live = known_host.live if known_host and not known_host.is_closed else None
         # A live object that Kubernetes is deleting (`going`) does not count.
-        is_behind = live and not live.going and self._leads_to(live, virtual_host)
+        is_behind = live is not None and not live.going and self._leads_to(live, virtual_host)
         if known_host and is_behind and not moves.changes_owners(known_host.entry, planned):
             self._judge_live(known_host, planned, virtual_host)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
         elif self._request.snapshot.shows_what_is_new:
-            self._judge_new(planned, virtual_host, is_behind=bool(is_behind))
+            self._judge_new(planned, virtual_host, is_behind=is_behind)
             logins = self._logins(planned, virtual_host)
             if former_host and logins.lost:
                 self.changes.append(logins.change(former_host))
                 # While its move is held, a live host already leads to the routes of the new owners.
                 if logins.without_login:
-                    self._without_login.add(planned.host)
+                    self._blocked_for_lost_login.add(planned.host)
 
     def _judge_new(self, planned: Resource, virtual_host: VirtualHost, *, is_behind: bool) -> None:
         """Hold a host that is new at its proxy, or gets new owners, for what it would expose there.
 
         `is_behind` says that it leads to that proxy already.
         """
-        unapproved = self._unapproved_as_new(planned, virtual_host, doubts_kinds=self._is_strict)
+        unapproved = self._unapproved_as_new(planned, virtual_host, counts_unlisted=self._is_strict)
         if not unapproved.items:
             return
-        entry = HostEntry(planned.host, *planned.key)
-        host = self._hosts.known.get(planned.host) or HostSubject(
-            planned.host, entry, None, planned
-        )
+        host = self._hosts.known.get(planned.host)
+        if host is None:
+            blank_entry = HostEntry(planned.host, *planned.key)
+            host = HostSubject(planned.host, blank_entry, None, planned)
         noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
         change = unapproved.change(host, f"away from the {noun}")
         if is_behind:
@@ -127,32 +129,48 @@ class SharedHostGuard:
         blocks the host if the owner's route has caused it and the target can block, or becomes an
         offer, which only warns.
         """
-        unapproved = self._unapproved(planned, virtual_host, self._approved(planned))
+        unapproved = self._unapproved(planned, virtual_host, self._approved_tokens(planned))
         logins = self._logins(planned, virtual_host)
-        if _opens(host.approved, self._policy(planned)) or _would_open(host, unapproved):
-            # A filter that the register remembers may be a list that pic can no longer see.
-            doubts_kinds = self._is_strict or bool(host.entry.proxy and host.entry.proxy.filters)
-            unapproved = self._unapproved_as_new(planned, virtual_host, doubts_kinds=doubts_kinds)
-            found = [unapproved.change(host, "as closed as it is")] if unapproved.items else []
-            found += [logins.change(host)] if logins.lost else []
-            self.changes += [replace(it, parts=frozenset(Part)) for it in found]
+        opens = _opens_in_pangolin(before=host.approved, after=self._policy(planned))
+        if opens or _exposes_unknown_filter(host, unapproved):
+            self._hold_opening(host, planned, virtual_host, logins)
             return
         if unapproved.blocks and self._can_block:
             self.changes.append(unapproved.change(host, "blocked"))
         elif unapproved.items and not planned.spec.http.block_access:
             self.offers.append(unapproved.change(host, ""))
-        if self._blocks(logins, unapproved):
+        if self._loss_blocks_host(logins, unapproved):
             self.changes.append(logins.change(host))
-            self._without_login.add(host.id)
+            self._blocked_for_lost_login.add(host.id)
         elif logins.lost:
             self.offers.append(logins.change(host))
 
-    def _blocks(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
+    def _hold_opening(
+        self, host: HostSubject, planned: Resource, virtual_host: VirtualHost, logins: ProxyLogins
+    ) -> None:
+        """Keep a live host from opening in Pangolin while anything at its proxy needs an approval.
+
+        The new visitors would reach every route there, so the routes are judged as for a new host.
+        """
+        # A filter that the register remembers may be an address list that pic can no longer see.
+        had_filters = bool(host.entry.proxy and host.entry.proxy.filters)
+        unapproved = self._unapproved_as_new(
+            planned, virtual_host, counts_unlisted=self._is_strict or had_filters
+        )
+        to_hold = []
+        if unapproved.items:
+            to_hold.append(unapproved.change(host, "as closed as it is"))
+        if logins.lost:
+            to_hold.append(logins.change(host))
+        # No part of the host's access may widen during the hold.
+        self.changes += [replace(it, parts=frozenset(Part)) for it in to_hold]
+
+    def _loss_blocks_host(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
         """Say whether a lost login blocks its host, which only that of an owner's route does."""
         is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.without_login)
         return is_by_owner and self._is_strict and self._can_block
 
-    def _only_stays(self, host: str, virtual_host: VirtualHost) -> bool:
+    def _is_kept_at_old_proxy(self, host: str, virtual_host: VirtualHost) -> bool:
         """Say whether a hold keeps a host at a proxy that its sources leave, and nobody judged."""
         return not self._leads_to(self._hosts.planned.get(host), virtual_host)
 
@@ -174,45 +192,57 @@ class SharedHostGuard:
         return lost_logins.compared(virtual_host, before, policy, unlisted, owners)
 
     def _unapproved_as_new(
-        self, resource: Resource, virtual_host: VirtualHost, *, doubts_kinds: bool
+        self, resource: Resource, virtual_host: VirtualHost, *, counts_unlisted: bool
     ) -> Unapproved:
         """Return what needs an approval before visitors get to a host.
 
-        With `doubts_kinds`, that includes the kinds that pic may not list, such as Middlewares,
+        With `counts_unlisted`, that includes the kinds that pic may not list, such as Middlewares,
         since they may hide routes or filters.
         """
-        approved = self._approved(resource)
-        kinds = self._opt_ins.unlisted
+        approved = self._approved_tokens(resource)
+        unlisted_kinds = self._opt_ins.unlisted
         unapproved = self._unapproved(resource, virtual_host, approved, is_new=True)
-        token = "+".join(("unlisted", *kinds))
-        if not (doubts_kinds and kinds) or token in approved:
+        if not (counts_unlisted and unlisted_kinds):
             return unapproved
-        words = f"whatever pic cannot see while it may not list {', '.join(kinds)}"
+        token = "+".join(("unlisted", *unlisted_kinds))
+        if token in approved:
+            return unapproved
+        words = f"whatever pic cannot see while it may not list {', '.join(unlisted_kinds)}"
         return replace(unapproved, routes=[*unapproved.routes, ExposedItem.of_unread(token, words)])
 
-    def _entry(self, resource: Resource) -> HostEntry | None:
+    def _current_entry(self, resource: Resource) -> HostEntry | None:
         """Return a host's entry in the register; None if it is gone or belongs to other owners."""
         entry = self._request.memory.entry(resource.host)
         if entry is None or entry.gone or moves.changes_owners(entry, resource):
             return None
         return entry
 
-    def _approved(self, resource: Resource) -> set[str]:
+    def _approved_tokens(self, resource: Resource) -> set[str]:
         """Return the tokens of the routes and filters that were approved for a host.
 
         The register keeps them in `shared`, so that nobody is asked twice, even if the host
         returns.
         """
         memory = self._request.memory
-        entry = memory.entry(resource.host) or memory.register.hosts.get(resource.host)
+        # This finds a host that exists or whose name is still reserved, even in another stack.
+        entry = memory.entry(resource.host)
+        if entry is None:
+            # Approvals can outlast the reservation, so this stack's expired entry counts too.
+            entry = memory.register.hosts.get(resource.host)
         if entry is None or moves.changes_owners(entry, resource):
             return set()
-        return set(entry.shared if memory.remembers_approvals(entry) else ())
+        if not memory.remembers_approvals(entry):
+            return set()
+        return set(entry.shared)
 
     def _owners(self, resource: Resource) -> Collection[str]:
         """Return the namespaces that own a host."""
-        entry = self._entry(resource)
-        return resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
+        entry = self._current_entry(resource)
+        if resource.tenants:
+            return resource.tenants
+        if entry and entry.owners:
+            return entry.owners
+        return (resource.namespace,)
 
     def _policy(self, resource: Resource) -> AccessPolicy:
         """Return whom Pangolin will let into a host once the resource is deployed."""
@@ -221,7 +251,7 @@ class SharedHostGuard:
     def _sources(self, resource: Resource) -> Sequence[Ref]:
         """Return the Ingresses and routes that claim a host; none if it moves to new owners."""
         planned = self._hosts.planned.get(resource.host)
-        entry = self._entry(resource)
+        entry = self._current_entry(resource)
         if planned is None or (entry and moves.changes_owners(entry, planned)):
             return ()
         return self._sources_by_host.get(resource.host, ())
@@ -239,18 +269,20 @@ class SharedHostGuard:
         `approved` has the tokens of what is approved already. The owner's further routes need no
         approval, unless the host `is_new` and they have more paths than its sources.
         """
-        entry = self._entry(resource)
+        entry = self._current_entry(resource)
         policy = self._policy(resource)
         # This is what pic saw at the proxy in the last run, including the sources of that time.
         before = entry.proxy if entry else None
         owners = self._owners(resource)
         sources = set(self._sources(resource))
         # A former source has withdrawn its opt-in.
-        on_their_own = set(before.sources if before else ())
+        needing_own_opt_in = set(before.sources if before else ())
         if is_new:
-            on_their_own |= opt_ins.beyond_sources(virtual_host, sources)
-        missing = self._opt_ins.missing(virtual_host, policy, sources, owners, on_their_own)
-        routes = [it for it in missing if not it.is_approved(approved)]
+            needing_own_opt_in |= opt_ins.beyond_sources(virtual_host, sources)
+        not_opted_in = self._opt_ins.missing(
+            virtual_host, policy, sources, owners, needing_own_opt_in
+        )
+        routes = [it for it in not_opted_in if not it.is_approved(approved)]
         unknown = virtual_host.unknown(policy)
         unknown = [it for it in unknown if not ExposedItem.of_filter(it).is_approved(approved)]
         on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
@@ -263,35 +295,38 @@ class SharedHostGuard:
         include the tokens of `approved_changes`. If pic finds no proxy behind a held host, the host
         keeps the proxy and the tokens that the register has.
         """
-        tokens: dict[str, set[str]] = defaultdict(set)
+        newly_approved: dict[str, set[str]] = defaultdict(set)
         for change in approved_changes:
-            tokens[change.subject.id].update(change.tokens)
-        approved_ids = set(map(id, approved_changes))
-        self.offers = [it for it in self.offers if id(it) not in approved_ids]
+            newly_approved[change.subject.id].update(change.tokens)
+        approved_identities = {id(it) for it in approved_changes}
+        self.offers = [it for it in self.offers if id(it) not in approved_identities]
         held_for_sharing = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
-            approved = self._approved(resource)
+            approved = self._approved_tokens(resource)
             planned = self._hosts.planned.get(host)
             # The entries differ while a move is held. The old owners then still have the host, so
             # what was approved for the new owners does not count.
-            if planned and self._entry(planned) is self._entry(resource):
-                approved |= tokens[host]
+            if planned and self._current_entry(planned) is self._current_entry(resource):
+                approved |= newly_approved[host]
             if virtual_host := self._virtual_hosts.at(resource):
                 builder.resources[host] = resource
-                self._settle(builder, virtual_host, approved, is_reported=host in held_for_sharing)
-            elif resource.held and (entry := self._entry(resource)):
-                shared = tuple(sorted(approved))
-                builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+                self._settle_host(
+                    builder, virtual_host, approved, is_reported=host in held_for_sharing
+                )
+            elif resource.held and (entry := self._current_entry(resource)):
+                tokens = tuple(sorted(approved))
+                builder.resources[host] = replace(resource, shared=tokens, proxy=entry.proxy)
         # A withheld host that is not published gets an entry too, which must forget nothing.
         for host in builder.withheld.keys() - builder.resources.keys():
             withheld = builder.withheld[host]
-            last = self._request.memory.last_entry(host)
-            shared = tuple(sorted(self._approved(withheld.resource) | tokens[host]))
-            resource = replace(withheld.resource, shared=shared, proxy=last.proxy if last else None)
+            last_entry = self._request.memory.last_entry(host)
+            last_proxy = last_entry.proxy if last_entry else None
+            tokens = tuple(sorted(self._approved_tokens(withheld.resource) | newly_approved[host]))
+            resource = replace(withheld.resource, shared=tokens, proxy=last_proxy)
             builder.withheld[host] = replace(withheld, resource=resource)
 
-    def _settle(
+    def _settle_host(
         self,
         builder: PlanBuilder,
         virtual_host: VirtualHost,
@@ -299,24 +334,27 @@ class SharedHostGuard:
         *,
         is_reported: bool,
     ) -> None:
-        """Do so for one host behind a proxy. `is_reported` is as in `_block`."""
+        """Do so for one host behind a proxy. `is_reported` is as in `_block_for_filters`."""
         host = virtual_host.host
         resource = builder.resources[host]
         unapproved = self._unapproved(resource, virtual_host, approved)
         logins = self._logins(resource, virtual_host)
-        is_lost = bool(logins.lost) and logins.token not in approved
+        has_unapproved_loss = bool(logins.lost) and logins.token not in approved
+        tokens = self._tokens_to_keep(resource, virtual_host, approved)
+        proxy_entry = self._proxy_entry(resource, unapproved)
         builder.resources[host] = replace(
             resource,
-            shared=self._shared(resource, virtual_host, approved),
-            proxy=logins.added_to(self._proxy_entry(resource, unapproved), is_lost=is_lost),
+            shared=tokens,
+            proxy=logins.added_to(proxy_entry, has_unapproved_loss=has_unapproved_loss),
         )
         # The register makes the entry of a withheld host from this, so it must have the proxy too.
         if withheld := builder.withheld.get(host):
             builder.withheld[host] = replace(withheld, resource=builder.resources[host])
-        self._block(builder, unapproved, is_reported=is_reported)
-        if self._only_stays(host, virtual_host) and self._blocks(logins, unapproved):
-            self._without_login.add(host)
-        if is_lost and host in self._without_login and self._can_block:
+        self._block_for_filters(builder, unapproved, is_reported=is_reported)
+        is_unjudged = self._is_kept_at_old_proxy(host, virtual_host)
+        if is_unjudged and self._loss_blocks_host(logins, unapproved):
+            self._blocked_for_lost_login.add(host)
+        if has_unapproved_loss and host in self._blocked_for_lost_login and self._can_block:
             self._withhold(builder, resource)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
@@ -332,7 +370,7 @@ class SharedHostGuard:
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
-    def _shared(
+    def _tokens_to_keep(
         self, resource: Resource, virtual_host: VirtualHost, approved: set[str]
     ) -> tuple[str, ...]:
         """Return the approval tokens that the register must keep for a host."""
@@ -351,14 +389,14 @@ class SharedHostGuard:
         its *mark*.
         """
         virtual_host = unapproved.virtual_host
-        entry = self._entry(resource)
+        entry = self._current_entry(resource)
         before = entry.proxy if entry else None
         # A new route with an unapproved filter must still count as new in the next run.
-        waiting = {it.route.about for it in unapproved.on_new_routes}
-        public = {it.mark for it in virtual_host.served if it.about not in waiting}
+        unapproved_new_routes = {it.route.about for it in unapproved.on_new_routes}
+        public = {it.mark for it in virtual_host.served if it.about not in unapproved_new_routes}
         # A filter that visitors pass without an approval is not new if its route is renamed.
         for it in unapproved.unknown:
-            if it.route.about not in waiting:
+            if it.route.about not in unapproved_new_routes:
                 public.update(ExposedItem.of_filter(it).approvals)
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
@@ -371,13 +409,16 @@ class SharedHostGuard:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
         # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
+        with_filters = bypasses.passed(virtual_host, before if keeps_filters else None)
         return replace(
-            bypasses.passed(virtual_host, before if keeps_filters else None),
+            with_filters,
             public=tuple(sorted(public)) if strangers.can_enter(self._policy(resource)) else (),
             sources=tuple(sorted(sources)),
         )
 
-    def _block(self, builder: PlanBuilder, unapproved: Unapproved, *, is_reported: bool) -> None:
+    def _block_for_filters(
+        self, builder: PlanBuilder, unapproved: Unapproved, *, is_reported: bool
+    ) -> None:
         """Block a planned host for a bypassed address list or a new route's unknown filter.
 
         An address list is bypassed if strangers would pass it with the tunnel's local address.
@@ -385,14 +426,14 @@ class SharedHostGuard:
         already reports the unknown filter, so that no second notice is needed.
         """
         virtual_host = unapproved.virtual_host
-        host = unapproved.virtual_host.host
+        host = virtual_host.host
         resource = builder.resources[host]
         if not self._can_block:
             return
         policy = self._policy(resource)
         about = self._about(resource)
-        if lists := virtual_host.bypassed(policy):
-            self._notices.put(exposure.list_notice(virtual_host, lists, about, "is blocked"))
+        if bypassed := virtual_host.bypassed(policy):
+            self._notices.put(exposure.list_notice(virtual_host, bypassed, about, "is blocked"))
             builder.resources[host] = exposure.blocked(resource)
         elif unapproved.blocks:
             self._withhold(builder, resource)
@@ -420,41 +461,59 @@ class SharedHostGuard:
         offers = ProxyOffers(self.offers, digests)
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
-            host = resource.host
             about = self._about(resource)
-            loss = offer = offers.of(host, Verdict.WEAKENED)
-            if self._only_stays(host, virtual_host) and (kept := self._hosts.live(host)):
-                policy = self._policy(resource)
-                logins = self._logins(resource, virtual_host)
-                self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
-                loss = logins.change(kept) if logins.lost else None
-            if loss:
-                text = f"{loss.reason}, and Pangolin lets strangers into {host}"
-                self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer))
-            offer = offers.of(host, Verdict.SHARED)
-            # A host that has to stay at its old proxy has no offer, and still exposes its routes.
-            if offer is None and not resource.held:
-                continue
-            unapproved = self._unapproved(resource, virtual_host, set(resource.shared))
-            if not unapproved.items:
-                continue
-            reason = Reason.UNKNOWN_FILTER
-            if unapproved.routes or unapproved.on_new_routes:
-                reason = Reason.SHARED_UNAPPROVED
-            text = (
-                f"{unapproved.in_words('also exposes')}. Visitors of {host} get there already, and"
-                " nobody has approved that"
-            )
-            self._notices.put(offers.warning(reason, about, host, text, offer))
+            self._warn_of_lost_filters(resource, virtual_host, about, offers)
+            self._warn_of_unapproved(resource, virtual_host, about, offers)
+
+    def _warn_of_lost_filters(
+        self, resource: Resource, virtual_host: VirtualHost, about: Ref, offers: ProxyOffers
+    ) -> None:
+        """Warn if strangers reach a route of a host that has lost a login or another filter.
+
+        If a hold keeps the host at its old proxy, nobody has judged that proxy. The loss is then
+        looked for here, and the host gets the usual notices about the proxy's filters too.
+        """
+        host = resource.host
+        offer = offers.of(host, Verdict.WEAKENED)
+        loss = offer
+        if self._is_kept_at_old_proxy(host, virtual_host) and (live_host := self._hosts.live(host)):
+            policy = self._policy(resource)
+            logins = self._logins(resource, virtual_host)
+            self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
+            loss = logins.change(live_host) if logins.lost else None
+        if loss:
+            text = f"{loss.reason}, and Pangolin lets strangers into {host}"
+            self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer))
+
+    def _warn_of_unapproved(
+        self, resource: Resource, virtual_host: VirtualHost, about: Ref, offers: ProxyOffers
+    ) -> None:
+        """Warn if visitors of a host reach routes or unknown filters that nobody has approved."""
+        host = resource.host
+        offer = offers.of(host, Verdict.SHARED)
+        # A host that has to stay at its old proxy has no offer, and still exposes its routes.
+        if offer is None and not resource.held:
+            return
+        unapproved = self._unapproved(resource, virtual_host, set(resource.shared))
+        if not unapproved.items:
+            return
+        reason = Reason.UNKNOWN_FILTER
+        if unapproved.routes or unapproved.on_new_routes:
+            reason = Reason.SHARED_UNAPPROVED
+        text = (
+            f"{unapproved.in_words('also exposes')}. Visitors of {host} get there already, and"
+            " nobody has approved that"
+        )
+        self._notices.put(offers.warning(reason, about, host, text, offer))
 
     def _unblocked(
         self, declared: Mapping[str, Resource]
     ) -> Iterator[tuple[Resource, VirtualHost]]:
         """Yield each resource behind a proxy that is not blocked, with its virtual host."""
         for resource in declared.values():
-            if not resource.spec.http.block_access and (
-                virtual_host := self._virtual_hosts.at(resource)
-            ):
+            if resource.spec.http.block_access:
+                continue
+            if virtual_host := self._virtual_hosts.at(resource):
                 yield resource, virtual_host
 
     def _log_reached(self, virtual_host: VirtualHost) -> None:
@@ -470,7 +529,7 @@ class SharedHostGuard:
             self._notices.keep(served.about.key, ReachedThrough(text))
 
 
-def _opens(before: AccessPolicy, after: AccessPolicy) -> bool:
+def _opens_in_pangolin(before: AccessPolicy, after: AccessPolicy) -> bool:
     """Say whether a host loses its block or its login, or newly lets strangers in."""
     if after.blocked:
         return False
@@ -479,7 +538,7 @@ def _opens(before: AccessPolicy, after: AccessPolicy) -> bool:
     return strangers.can_enter(after) and not strangers.can_enter(before)
 
 
-def _would_open(host: HostSubject, unapproved: Unapproved) -> bool:
+def _exposes_unknown_filter(host: HostSubject, unapproved: Unapproved) -> bool:
     """Say whether the planned access lets strangers reach an unknown filter for the first time.
 
     It compares the unknown filters under the planned access with those under `host.approved`, the

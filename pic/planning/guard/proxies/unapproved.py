@@ -61,7 +61,9 @@ def still_approved(
     if is_held:
         return approved | needed
     lasting = {it for it in approved if it.startswith(LASTING)}
-    return needed | lasting if len(lasting) <= _MOST_TOKENS else needed
+    if len(lasting) > _MOST_TOKENS:
+        return needed
+    return needed | lasting
 
 
 @frozen
@@ -115,12 +117,13 @@ class Unapproved:
         tokens = dict.fromkeys(it.token for it in items)
         # Earlier releases asked for no approval of these filters, so their digests lack them.
         unverified = {it.token for it in self.virtual_host.unverified(OPEN)}
+        tokens_0_2 = [it for it in tokens if it not in unverified]
         return GuardedChange(
             Verdict.SHARED,
             host,
             (while_held, ", ".join(tokens)),
             self.in_words("would also expose"),
-            difference_0_2=(while_held, ", ".join(it for it in tokens if it not in unverified)),
+            difference_0_2=(while_held, ", ".join(tokens_0_2)),
             tokens=tuple(sorted({token for it in items for token in it.approvals})),
             cause=" and ".join(sorted({it.cause for it in items})),
         )
