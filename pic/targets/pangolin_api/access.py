@@ -89,13 +89,15 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
         known: The roles and users of the organisation.
         live: The resource. Its members stay where their names no longer say who they are.
     """
-    who = known or Members()
+    members = known or Members()
     emails = access.emails
-    roles = {it: naming.role_name(who, it) for it in (live.role_ids if live else ())}
-    users = {it: naming.user_name(who, it) for it in (live.user_ids if live else ())}
+    live_roles = {it: naming.role_name(members, it) for it in (live.role_ids if live else ())}
+    live_users = {it: naming.user_name(members, it) for it in (live.user_ids if live else ())}
+    find_role = partial(naming.role_id, members)
+    find_user = partial(naming.user_id, members)
     return {
-        "roles": _ids(access.roles, partial(naming.role_id, who), roles, "roles" in who.unread),
-        "users": _ids(access.users, partial(naming.user_id, who), users, "users" in who.unread),
+        "roles": _ids(access.roles, find_role, live_roles, "roles" in members.unread),
+        "users": _ids(access.users, find_user, live_users, "users" in members.unread),
         "emails": None if emails is None else frozenset(emails),
         "rules": None if access.rules is None else tuple(numbered(access.rules)),
         "pass_through": access.pass_through,
@@ -113,8 +115,10 @@ def _ids(
     is_unlisted: bool,  # noqa: FBT001 - one caller
 ) -> frozenset[Id] | None:
     """Return the ids. A held host may remember one who is deleted, and so lets no one pass."""
+    if names is None:
+        return None
     if not names:
-        return None if names is None else frozenset()
+        return frozenset()
     staying = frozenset(it for it, name in live.items() if is_unlisted or name in names)
     return staying.union(it for it in map(find, names) if it is not None)
 

@@ -43,10 +43,10 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     """Return the declarations of all hosts of a plan. The engine imports those that are live."""
     rows = _Rows(snapshot.published or Published())
     live = {it.key: it for it in snapshot.live if it.pangolin_id}
-    pausing = sum(_switches(it, live[it.key]) for it in plan.resources if it.key in live)
+    pausing = sum(_needs_pause(it, live[it.key]) for it in plan.resources if it.key in live)
     # While their list is unread, private hosts stay as the state has them.
-    is_blind = bool(snapshot.private_unread)
-    declared = (it for it in plan.resources if not (is_blind and it.spec.access.private))
+    is_private_unread = bool(snapshot.private_unread)
+    declared = (it for it in plan.resources if not (is_private_unread and it.spec.access.private))
     blocked = {it.host for it in snapshot.live if it.spec.http.block_access}
     return Declarations(
         PUBLIC_TYPE,
@@ -58,7 +58,7 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     )
 
 
-def _switches(resource: Resource, live: LiveResource) -> bool:
+def _needs_pause(resource: Resource, live: LiveResource) -> bool:
     """Say whether access and targets change together, so that the provider has to pause."""
     if not live.routing.is_read:
         return False
@@ -100,7 +100,7 @@ def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
     """Say whether a lock of a host cannot be written from its Secret, as far as the run knows."""
     for lock, text in resource.spec.access.locks.items():
         stamp = Stamp.of(text)
-        secret = secrets.get(stamp[:2])
+        secret = secrets.get((stamp.namespace, stamp.name))
         if secret is None or secret.problem or lock in secret.flaws:
             return True
         if (secret.uid, secret.version) != (stamp.uid, stamp.version):
@@ -130,8 +130,8 @@ def _declaration(
         properties[ENDS_BLOCK] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
     # A host that comes from another namespace has no live resource under its key.
-    has_other = (wanted.nice_id, not wanted.private) in rows.ids
-    is_replaced = live.pangolin_id.private != wanted.private if live else has_other
+    has_other_visibility = (wanted.nice_id, not wanted.private) in rows.ids
+    is_replaced = (live.pangolin_id.private != wanted.private) if live else has_other_visibility
     if is_replaced and not wanted.private:
         properties[WAS_PRIVATE] = True
     import_id = str(live.pangolin_id) if live and resource.adopts and not is_replaced else ""
@@ -160,17 +160,15 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     published = rows.published
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
-    domain = http.domain_id or getattr(published.domain_named(base), "id", "")
     # The name of an untracked host has its object after the host.
     port = Port.named(resource.host.partition("/")[0])
     host = port.name if port else host
-    number = live.pangolin_id if live else NO_ID
-    placed = sites.placed(published, resource, number)
-    detail = published.detail(number)
+    pangolin_id = live.pangolin_id if live else NO_ID
+    placed = sites.placed(published, resource, pangolin_id)
+    detail = published.detail(pangolin_id)
     if resource.held and live and not live.routing.is_read:
         placed = []  # the provider leaves them
-    # Only a move needs the id, so a host that has lost its base domain can still be closed.
-    domain = "" if port else domain or (_NO_DOMAIN if live else "")
+    domain = "" if port else _domain_id(resource, published, is_live=live is not None)
     if not (domain or port) or placed is None:
         missing = "site" if domain or port else "base domain"
         raise invalid(f"host {host}: its {missing} is no longer in the organisation. Run pic again")
@@ -186,6 +184,18 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
         enabled=spec.enabled is not False,
         **access.wanted(parts, published.members, detail),
     )
+
+
+def _domain_id(resource: Resource, published: Published, *, is_live: bool) -> str:
+    """Return the id of a host's base domain; empty if a new host's base domain does not exist."""
+    http = resource.spec.http
+    if http.domain_id:
+        return http.domain_id
+    domain = published.domain_named(http.domain_name or "")
+    if domain and domain.id:
+        return domain.id
+    # Only a move needs the id, so a host that has lost its base domain can still be closed.
+    return _NO_DOMAIN if is_live else ""
 
 
 def marker(label: str, stack_id: str) -> str:
@@ -204,5 +214,5 @@ def _nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | No
     own = live.pangolin_id if live else NO_ID
     # A second resource of the host, which only waits for its deletion, keeps its own.
     # A public and a private one may have the same.
-    is_second = own and rows.ids.get((nice, own.private), own) != own
-    return rows.nice_ids.get(own, nice) if is_second else nice
+    is_duplicate = own and rows.ids.get((nice, own.private), own) != own
+    return rows.nice_ids.get(own, nice) if is_duplicate else nice

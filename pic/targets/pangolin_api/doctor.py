@@ -51,7 +51,7 @@ RESOURCES = "pangolin resources"
 MEMBERS = "pangolin members"
 HOSTS = "pangolin hosts"
 SELF_TEST = "self-test"
-AFTER = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
+_NEED_THE_KEY = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
 CONNECT_SECONDS = 5.0
 _MOST_NAMES = 5
 _NOT_TRIED = ("deleteResource", "updateTarget", "deleteTarget")
@@ -75,7 +75,9 @@ def examine(
     except PangolinError as error:
         snapshot = assemble.snapshot(raw)
         yield failed_by(REACHED, api_host.blamed(error, snapshot, settings))
-        names = (TLS, *AFTER, *[SELF_TEST] * context.self_test)
+        names = [TLS, *_NEED_THE_KEY]
+        if context.self_test:
+            names.append(SELF_TEST)
         yield from (skipped(name, "Pangolin does not answer") for name in names)
         return
     yield passed(REACHED, f"{settings.pangolin_url} is an Integration API that pic knows")
@@ -93,12 +95,12 @@ def connect(context: DoctorContext, settings: Settings) -> client.Client:
 
 
 def _self_test(connected: client.Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
-    def is_spoken_for(port: Port) -> bool:
+    def is_granted_to_a_namespace(port: Port) -> bool:
         policy = settings.port_policy
         return any(allows(policy, namespace, port) for namespace in policy)
 
     try:
-        results = self_test.run(connected, settings.stack_id, is_spoken_for)
+        results = self_test.run(connected, settings.stack_id, is_granted_to_a_namespace)
     except PangolinError as error:
         yield failed_by(SELF_TEST, error)
         return
@@ -131,7 +133,7 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
         domains = reader.domains()
     except PangolinError as error:
         yield failed_by(KEY, error)
-        yield from (skipped(name, "the check of the key failed") for name in AFTER[1:])
+        yield from (skipped(name, "the check of the key failed") for name in _NEED_THE_KEY[1:])
         return
     ours = [row for row in resources if _is_ours(row, settings)]
     if not (resources or sites or domains):
@@ -140,11 +142,13 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
         )
         yield failed(KEY, message, exit_code=USAGE)
     else:
-        yield from run_check(KEY, lambda: _rights(reader, ours))
+        yield from run_check(KEY, lambda: _key_permissions(reader, ours))
         yield from doctor_audit.examine(reader, resources)
     yield _members(reader)
-    yield (default := _sites(sites, settings))
-    if not default.is_failure and not all(it.checks for it in sites):
+    sites_finding = _sites(sites, settings)
+    yield sites_finding
+    are_all_newts = all(it.checks for it in sites)
+    if not sites_finding.is_failure and not are_all_newts:
         published = Published(settings.pangolin_url, settings.pangolin_org, sites, domains)
         yield from _hosts(published, raw, settings)
     yield _domains(domains)
@@ -156,11 +160,13 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
 
 def _is_ours(row: PublicResource, settings: Settings) -> bool:
     # The name of the stack is part of the marker as well, but its id tells stacks apart.
-    tail = f"-{naming.prefix('', settings.stack_id).split('-')[-2]}-"
-    return bool(settings.stack_id) and row.nice_id.startswith("pic-") and tail in row.nice_id
+    stack_id_part = f"-{naming.prefix('', settings.stack_id).split('-')[-2]}-"
+    return (
+        bool(settings.stack_id) and row.nice_id.startswith("pic-") and stack_id_part in row.nice_id
+    )
 
 
-def _rights(reader: Reader, ours: Sequence[PublicResource]) -> Iterator[Finding]:
+def _key_permissions(reader: Reader, ours: Sequence[PublicResource]) -> Iterator[Finding]:
     """Try each action by a request without content, which Pangolin refuses after the key."""
     tries = {"createResource": ("PUT", f"{reader.org_path}/{reader.dialect.word}")}
     if ours:
@@ -171,12 +177,13 @@ def _rights(reader: Reader, ours: Sequence[PublicResource]) -> Iterator[Finding]
             "updateResource": ("POST", path),
             "createTarget": ("PUT", f"{path}/target"),
         }
-    problems = [problem for it in tries.items() if (problem := features.forbidden(reader, *it))]
+    refusals = [features.forbidden(reader, action, request) for action, request in tries.items()]
+    problems = [it for it in refusals if it]
     for problem in problems:
         yield failed(KEY, problem, exit_code=USAGE)
     if not problems:
-        rest = features.permissions(*(() if ours else _NEED_A_HOST), *_NOT_TRIED)
-        advice = f"only a deployment shows whether the key has {rest}"
+        untried = _NOT_TRIED if ours else (*_NEED_A_HOST, *_NOT_TRIED)
+        advice = f"only a deployment shows whether the key has {features.permissions(*untried)}"
         has = features.permissions(*tries)
         yield passed(KEY, f"the key can list what pic needs, and has {has}", advice)
 
@@ -210,16 +217,19 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
         return failed(SITES, message, remedy, USAGE)
     named = Published(sites=tuple(sites)).site_named
     defaults = named(settings.default_tunnel) or [site for it in listed for site in named(it)]
-    if why := min(filter(None, map(rules.unusable, defaults)), default=""):
+    problems = [why for site in defaults if (why := rules.unusable(site))]
+    if problems:
         return failed(
             SITES,
-            f"{wording.setting('defaultTunnel')} cannot be used, because {why}",
+            f"{wording.setting('defaultTunnel')} cannot be used, because {min(problems)}",
             exit_code=USAGE,
         )
     message = f"{len(sites) - len(offline)} of {len(sites)} sites are online"
     advice = f"offline: {', '.join(offline[:_MOST_NAMES])}" if offline else ""
     # Sites of other clusters may be offline without harm to this stack.
-    return (passed if all(it.online for it in defaults) else warned)(SITES, message, advice)
+    if all(it.online for it in defaults):
+        return passed(SITES, message, advice)
+    return warned(SITES, message, advice)
 
 
 def _hosts(published: Published, raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
@@ -229,7 +239,7 @@ def _hosts(published: Published, raw: RawSnapshot, settings: Settings) -> Iterat
     notices = DecisionLog()
     desired_hosts(request, rules.ApiRules(snapshot, {}), notices)
     if found := [it for it in notices.sorted() if it.reason is Reason.TUNNEL_NOT_FOUND]:
-        more = f" (and {len(found) - 1} more like this)" if found[1:] else ""
+        more = f" (and {len(found) - 1} more like this)" if len(found) > 1 else ""
         yield failed(HOSTS, f"{found[0].about.title}: {found[0].message}{more}", exit_code=USAGE)
 
 

@@ -28,7 +28,7 @@ LOCKS = "pangolin locks"
 PRIVATE = "pangolin private"
 PORTS = "pangolin ports"
 # An absent value might count as none, which removes a lock.
-_REFUSED = {"password": 0, "pincode": 0}
+_INVALID_LOCK_BODY = {"password": 0, "pincode": 0}
 # The feature of the self-test for each of these parts of `Access`.
 _LISTS = {
     "roles": self_test.ROLES,
@@ -69,7 +69,7 @@ def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
     used = needs.of(raw)
     parts = needs.parts_in_use(raw)
     features = {_LISTS[it] for it in parts if it in _LISTS}
-    features |= {self_test.PORTS[it] for it, _ in _asked_ports(raw, settings)}
+    features |= {self_test.PORTS[protocol] for protocol, _ in _asked_ports(raw, settings)}
     if settings.read_secrets:
         features |= {LOCK_WORDS[it] for it in used.locks}
     if used.response_headers:
@@ -85,8 +85,9 @@ def forbidden(
 ) -> str:
     """Return why the key may not do something; empty if it may."""
     method, path = request
+    content = None if method == "GET" else (body or {})
     try:
-        reader.request(method, path, action, None if method == "GET" else body or {})
+        reader.request(method, path, action, content)
     except PangolinError as error:
         return str(error) if error.kind is FailureClass.AUTH else ""
     return ""
@@ -106,8 +107,11 @@ def _locks(
     if row is None:
         yield skipped(LOCKS, f"pic needs a deployed host to check whether the key has {actions}")
         return
-    tries = ((it.action, ("POST", f"{reader.path(row.id)}{it.path}")) for it in routes)
-    problems = [why for it in tries if (why := forbidden(reader, *it, _REFUSED))]
+    problems = []
+    for route in routes:
+        request = ("POST", f"{reader.path(row.id)}{route.path}")
+        if why := forbidden(reader, route.action, request, _INVALID_LOCK_BODY):
+            problems.append(why)
     yield from (failed(LOCKS, problem, exit_code=USAGE) for problem in problems)
     if not problems:
         yield passed(LOCKS, f"the key has {actions}")
@@ -155,7 +159,9 @@ def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
     if not asked:
         return
     # Pangolin accepts a port without its entry point, and only Traefik's log tells.
-    points = ", ".join(f"{it}-{number} at :{number}/{it}" for it, number in sorted(asked))
+    points = ", ".join(
+        f"{protocol}-{number} at :{number}/{protocol}" for protocol, number in sorted(asked)
+    )
     yield skipped(
         PORTS,
         "pic cannot see whether Pangolin has flags.allow_raw_resources: true, and whether"

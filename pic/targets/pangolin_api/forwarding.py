@@ -4,7 +4,7 @@ A take-over says which of them stay, and which it deletes. The value of a header
 only its name shows.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pic.core.json_values import Raw, integer, text
@@ -24,48 +24,54 @@ _UNREAD = "the settings that pic has not read"
 
 def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
     """Return the words for each setting that is not as on a new resource, by its field."""
+    words = {}
+    for option in OPTIONS:
+        if option.type is BOOLEAN and _is_on(fields, option.field):
+            words[option.field] = option.title
     balancing = text(fields.get("loadBalancingStrategy"))
-    words = {
-        **{it.field: _is_on(fields, it.field) and it.title for it in OPTIONS if it.type is BOOLEAN},
-        "loadBalancingStrategy": balancing not in ("", "wrr") and f"load balancing by {balancing}",
-        **(_of_port(fields) if is_port else _of_host(fields)),
-    }
-    return {name: it for name, it in words.items() if isinstance(it, str) and it}
+    if balancing not in ("", "wrr"):
+        words["loadBalancingStrategy"] = f"load balancing by {balancing}"
+    words.update(_of_port(fields) if is_port else _of_host(fields))
+    return words
 
 
 def _is_on(fields: Raw, name: str) -> bool:
     return fields.get(name) in (True, 1)
 
 
-def _of_port(fields: Raw) -> Mapping[str, str | bool]:
+def _of_port(fields: Raw) -> Iterator[tuple[str, str]]:
     version = integer(fields.get("proxyProtocolVersion")) or 1
+    is_udp = "udp" in (fields.get("mode"), fields.get("protocol"))
     # The proxy ignores the setting for UDP.
-    sends = _is_on(fields, PROXY_PROTOCOL) and "udp" not in map(fields.get, ("mode", "protocol"))
-    return {
-        PROXY_PROTOCOL: sends and f"the PROXY protocol (version {version})",
-        "enableProxy": fields.get("enableProxy") is False and "its proxy switched off",
+    if _is_on(fields, PROXY_PROTOCOL) and not is_udp:
+        yield PROXY_PROTOCOL, f"the PROXY protocol (version {version})"
+    if fields.get("enableProxy") is False:
+        yield "enableProxy", "its proxy switched off"
+
+
+def _of_host(fields: Raw) -> Iterator[tuple[str, str]]:
+    titles_and_values = {
+        it.field: (it.title, text(fields.get(it.field))) for it in OPTIONS if it.type is not BOOLEAN
     }
-
-
-def _of_host(fields: Raw) -> Mapping[str, str | bool]:
-    values = {
-        **{
-            it.field: (it.title, text(fields.get(it.field)))
-            for it in OPTIONS
-            if it.type is not BOOLEAN
-        },
+    titles_and_values |= {
         "headers": ("request headers", _header_names(fields.get("headers"))),
         "responseHeaders": ("response headers", _header_names(fields.get("responseHeaders"))),
         "postAuthPath": ("the path after a login", text(fields.get("postAuthPath"))),
     }
-    return {
-        "ssl": fields.get("ssl") is False and "HTTPS switched off",
-        **{name: value and f"{word} ({value})" for name, (word, value) in values.items()},
-        "skipToIdpId": bool(fields.get("skipToIdpId")) and "the redirect to an identity provider",
-        "maintenanceModeEnabled": _is_on(fields, "maintenanceModeEnabled")
-        and "the maintenance page",
-        "matchBaseDomain": _is_on(fields, "matchBaseDomain") and "the match of its base domain",
+    # This field has the id of an identity provider, which would tell a reader nothing.
+    redirect = "the redirect to an identity provider" if fields.get("skipToIdpId") else ""
+    words = {
+        name: f"{title} ({value})" if value else ""
+        for name, (title, value) in titles_and_values.items()
     }
+    words["skipToIdpId"] = redirect
+    if fields.get("ssl") is False:
+        yield "ssl", "HTTPS switched off"
+    yield from ((name, phrase) for name, phrase in words.items() if phrase)
+    if _is_on(fields, "maintenanceModeEnabled"):
+        yield "maintenanceModeEnabled", "the maintenance page"
+    if _is_on(fields, "matchBaseDomain"):
+        yield "matchBaseDomain", "the match of its base domain"
 
 
 def _header_names(rows: object) -> str:
@@ -96,31 +102,41 @@ def fates(
         return [_UNREAD], []
     asked = resource.spec.access
     headers = {"headers": asked.headers, "responseHeaders": asked.response_headers}
-    named = {*asked.pass_through.by_field(), *(it for it in headers if headers[it] is not None)}
-    planned = {_key(*it): it[1] for it in sites.placed(published, resource, number) or ()}
+    left_out = set(asked.pass_through.by_field())
+    left_out.update(field for field, lines in headers.items() if lines is not None)
+    placed = sites.placed(published, resource, number) or ()
+    planned = {_target_identity(site, target): target for site, target in placed}
     is_checked = any(it.health and it.health.enabled for it in resource.spec.targets)
     if not is_checked:
-        named.add(CHECK_REQUEST)
-    others = (it for it in detail.forwarding.items() if it[0] not in named)
+        left_out.add(CHECK_REQUEST)
     keeps_checks = all(
-        _keeps_check(target, planned.get(_key(site, target)))
+        _keeps_check(target, planned.get(_target_identity(site, target)))
         for site, target in sites.in_force(detail.targets)
     )
-    fated = [(word, name != CHECK_REQUEST or keeps_checks) for name, word in others]
+    # Each item has the words for a setting, and whether the setting stays.
+    settings = [
+        (words, field != CHECK_REQUEST or keeps_checks)
+        for field, words in detail.forwarding.items()
+        if field not in left_out
+    ]
     for site, target in sites.in_force(detail.targets):
-        fated += _of_target(target, planned.get(_key(site, target)), is_checked=is_checked)
-    idle = (it for it in detail.targets if not it.enabled)
+        settings += _fates_of_check(
+            target, planned.get(_target_identity(site, target)), is_checked=is_checked
+        )
+    disabled = (it for it in detail.targets if not it.enabled)
     wanted = {(it.ip, it.port) for it in resource.spec.targets}
-    fated += [
+    settings += [
         (f"the disabled target {it.ip}:{it.port}", False)
-        for it in idle
+        for it in disabled
         if (it.ip, it.port) not in wanted
     ]
     if asked.rules is not None:
         deleted = (it for it in detail.disabled_rules if it not in asked.rules)
-        fated += [(f"the disabled rule {it}", False) for it in deleted]
-    once = dict.fromkeys(fated)
-    return [it for it, stays in once if stays], [it for it, stays in once if not stays]
+        settings += [(f"the disabled rule {it}", False) for it in deleted]
+    distinct = dict.fromkeys(settings)
+    kept = [words for words, stays in distinct if stays]
+    lost = [words for words, stays in distinct if not stays]
+    return kept, lost
 
 
 def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[Resource]:
@@ -129,7 +145,7 @@ def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[R
     lives = {it.key: it for it in snapshot.live}
     for resource in resources:
         live = lives.get(resource.key)
-        detail = live and published.detail(live.pangolin_id)
+        detail = published.detail(live.pangolin_id) if live else None
         if live and detail and (live.offered or detail.disabled_rules):
             _, lost = fates(published, live.pangolin_id, resource)
             yield replace(resource, losses=tuple(lost))
@@ -137,7 +153,7 @@ def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[R
             yield resource
 
 
-def _key(site: int, target: Backend) -> tuple[int, Backend]:
+def _target_identity(site: int, target: Backend) -> tuple[int, Backend]:
     """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
     address = Backend(target.ip, target.port, target.method or "http")
     return site, replace(address, path=target.path, match=target.match)
@@ -150,7 +166,7 @@ def _keeps_check(live: Backend, planned: Backend | None) -> bool:
     return planned is not None and (planned.health is None or planned.health.is_met_by(live.health))
 
 
-def _of_target(
+def _fates_of_check(
     live: Backend, planned: Backend | None, *, is_checked: bool
 ) -> Iterator[tuple[str, bool]]:
     """Yield the settings of a target, each with whether it stays. They go with their target.

@@ -31,7 +31,7 @@ class ApiHostReader:
     def __init__(self, reader: Reader, members: Members | None) -> None:
         self._reader = reader
         self._members = members
-        self._values: dict[str, Any] = {}
+        self._interned_by_repr: dict[str, Any] = {}
 
     @property
     def requests(self) -> int:
@@ -76,15 +76,15 @@ class ApiHostReader:
         if live.targets or live.unread:
             problem = readback.unknown(live, question.managed)
         detail = replace(
-            detail, access=self._shared(detail.access), role_ids=self._shared(detail.role_ids)
+            detail, access=self._interned(detail.access), role_ids=self._interned(detail.role_ids)
         )
         return HostReading(
-            question, now, self._shared(policy), detail, problem, _failure_in(policy)
+            question, now, self._interned(policy), detail, problem, _failure_in(policy)
         )
 
-    def _shared(self, value: T) -> T:
+    def _interned(self, value: T) -> T:
         """Return one object for equal values. The watcher keeps a reading of every host."""
-        return cast("T", self._values.setdefault(repr(value), value))
+        return cast("T", self._interned_by_repr.setdefault(repr(value), value))
 
     def _resource(self, question: Question) -> tuple[model.Live | RejectedError, AccessPolicy]:
         reader = self._reader

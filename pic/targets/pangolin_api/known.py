@@ -26,8 +26,8 @@ def after(
     """
     if published is None:
         return stored.known
-    read = now
+    last_deep_read = now
     if stored.known and matches_settings(stored.known, settings) and not published.due:
-        read = stored.known.read
+        last_deep_read = stored.known.read
     place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
-    return Known(*place, published.word, read)
+    return Known(*place, published.word, last_deep_read)

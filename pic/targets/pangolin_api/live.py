@@ -53,11 +53,13 @@ class Markers:
 def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot with the resources in Pangolin, judged by the markers of this stack."""
     ownership = memory.ownership
-    earlier = (snapshot.registers or {}).get(ownership.earlier)
-    ids = sorted({it.stack_id for it in earlier.buckets.values()} - {""}) if earlier else []
+    # `ownership.earlier` is the label of the stack in `pic:adoptFrom`. Its register has its id.
+    earlier_register = (snapshot.registers or {}).get(ownership.earlier)
+    buckets = earlier_register.buckets.values() if earlier_register else ()
+    earlier_ids = sorted({it.stack_id for it in buckets} - {""})
     markers = Markers(
         marker(ownership.stack, ownership.stack_id),
-        marker(ownership.earlier, ids[0]) if ids else "",
+        marker(ownership.earlier, earlier_ids[0]) if earlier_ids else "",
         migrates=settings.migrates,
     )
     return with_live(snapshot, memory, markers)
@@ -172,19 +174,17 @@ class _Conversion:
         taken: set[tuple[str, str]] = set()
         rows = list(self._relevant())
         public = _public_by_host(rows)
-        hosts = {row.id: row.host for row in rows}
-        for row in sorted(map(self._as_made, rows), key=self._order):
+        current_hosts = {row.id: row.host for row in rows}
+        for row in sorted(map(self._with_original_host, rows), key=self._order):
             stack = self._stack(row)
             if not stack:
                 yield self._foreign(row)
                 continue
-            live = self._ours(row, self._entry(row), stack, ingresses)
-            if hosts[row.id] != row.host:
-                live = replace(live, renamed=hosts[row.id])
-            elif duplicate := next(
-                (it for it in public.get(row.host, ()) if it.id != row.id), None
-            ):
-                live = _with_duplicate(live, duplicate)
+            live = self._host_of_stack(row, self._entry(row), stack, ingresses)
+            if current_hosts[row.id] != row.host:
+                live = replace(live, renamed=current_hosts[row.id])
+            elif duplicates := [it for it in public.get(row.host, ()) if it.id != row.id]:
+                live = _with_duplicate(live, duplicates[0])
             if live.key in taken:
                 # A second resource of a host is no object that anything asks for.
                 live = replace(live, name=f"{live.name}-{row.id}")
@@ -193,7 +193,7 @@ class _Conversion:
         if self.published.private_unread:
             yield from self._unlisted(ingresses, taken)
 
-    def _as_made(self, row: PublicResource) -> PublicResource:
+    def _with_original_host(self, row: PublicResource) -> PublicResource:
         """Return a resource of ours with the host that pic gave it, if someone has changed that."""
         if not row.nice_id.startswith(self.markers.own) or naming.is_for(row.nice_id, row.host):
             return row
@@ -204,8 +204,8 @@ class _Conversion:
         """Return the rows, without those of other stacks that this one cannot ask for."""
         rows = self.published.resources
         markers = self.markers
-        is_needed = self.memory.other_stacks is None or self.memory.limits.settings.take_over
-        if is_needed or any(map(_may_rename, self.snapshot.ingresses)):
+        needs_all = self.memory.other_stacks is None or self.memory.limits.settings.take_over
+        if needs_all or any(map(_may_rename, self.snapshot.ingresses)):
             return rows
         ours = tuple(filter(None, (markers.own, markers.earlier)))
         asked = {*self.sources.claimants, *self.memory.register.hosts}
@@ -222,9 +222,11 @@ class _Conversion:
         for host, entry in sorted(self.memory.register.hosts.items()):
             if entry.access.private and not entry.gone and entry.key not in listed:
                 row = PublicResource(UNLISTED, self.markers.own, host, host)
-                live = self._ours(row, entry, self.memory.ownership.stack, ingresses)
+                live = self._host_of_stack(row, entry, self.memory.ownership.stack, ingresses)
                 tunnel = TunnelRef.of_entry(entry)
-                spec = replace(live.spec, tunnel=tunnel and replace(tunnel, namespace=None))
+                if tunnel:
+                    tunnel = replace(tunnel, namespace=None)  # a site has no namespace
+                spec = replace(live.spec, tunnel=tunnel)
                 unknown = Knowledge(Basis.UNKNOWN, why=self.published.private_unread)
                 yield replace(live, spec=spec, routing=unknown, access=unknown)
 
@@ -238,25 +240,25 @@ class _Conversion:
         """Return the label of the stack that made a resource; empty if this is unknown."""
         ownership = self.memory.ownership
         is_own = row.nice_id.startswith(self.markers.own)
-        if is_own or self._is_unfinished(row) or self._moves(row):
+        if is_own or self._is_unfinished(row) or self._is_migrated(row):
             return ownership.stack
         if (
             self.memory.has_new_id
-            and self._other_id(row)
+            and self._id_of_namesake(row)
             and row.host in self.memory.register.hosts
         ):
             return ownership.stack
         is_earlier = bool(self.markers.earlier) and row.nice_id.startswith(self.markers.earlier)
         return ownership.earlier if is_earlier else ""
 
-    def _other_id(self, row: PublicResource) -> str:
+    def _id_of_namesake(self, row: PublicResource) -> str:
         """Return the id of the stack that made a resource, if it had the name of this one."""
         name = self.memory.ownership.stack.removeprefix(f"{PROJECT}.")
         if naming.is_of_stack(row.nice_id, name):
             return row.nice_id.split("-")[-2]
         return ""
 
-    def _moves(self, row: PublicResource) -> bool:
+    def _is_migrated(self, row: PublicResource) -> bool:
         """Say whether an operator made it for an object of ours, whose host moves."""
         is_marked = row.nice_id.startswith(MARK)
         is_ours = any(live.host == row.host for live in self.snapshot.operated)
@@ -277,7 +279,7 @@ class _Conversion:
         # The owner is guessed anew in each run, but pic may have set a first login since.
         return replace(self.sources.entry(row), access=entry.access)
 
-    def _ours(
+    def _host_of_stack(
         self,
         row: PublicResource,
         entry: HostEntry,
@@ -297,7 +299,7 @@ class _Conversion:
         is_stack = row.nice_id.startswith(MARK)
         # The label of another stack, whose name nothing here says.
         labels = {names.STACK_LABEL: row.nice_id} if is_stack else {}
-        if other_id := self._other_id(row):
+        if other_id := self._id_of_namesake(row):
             labels[names.STACK_ID_LABEL] = other_id
         return PangolinHost(
             "",

@@ -10,7 +10,7 @@ from pic.model.published import Detail, Members, Published
 from pic.planning.sources.access_values import ADMIN
 from pic.targets.pangolin_api.client.answers import label
 
-_UNKNOWN = "#"
+_BY_ID = "#"
 _MOST_NAMES = 10
 
 
@@ -62,14 +62,16 @@ def canonical(access: Access, published: Published | None) -> Access:
     if published is None or published.members is None or not access.users:
         return access
     members = published.members
-    ids = ((name, user_id(members, name)) for name in access.users)
-    names = {user_name(members, it) if it else name for name, it in ids}
+    names = set()
+    for name in access.users:
+        identifier = user_id(members, name)
+        names.add(user_name(members, identifier) if identifier else name)
     return replace(access, users=tuple(sorted(names)))
 
 
 def role_id(members: Members, name: str) -> int | None:
     """Return the id of a role that can be named; None if there is none or several."""
-    if name.startswith(_UNKNOWN) and name[1:].isdecimal():
+    if name.startswith(_BY_ID) and name[1:].isdecimal():
         return int(name[1:])
     ids = [role.id for role in members.roles if role.name == name and not role.admin]
     return ids[0] if len(ids) == 1 else None
@@ -77,7 +79,7 @@ def role_id(members: Members, name: str) -> int | None:
 
 def user_id(members: Members, name: str) -> str | None:
     """Return the id of the user with an email, else with a name; None if none or several."""
-    if name.startswith(_UNKNOWN):
+    if name.startswith(_BY_ID):
         return name[1:]
     by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
     ids = by_email or [user.id for user in members.users if user.username == name]
@@ -87,14 +89,14 @@ def user_id(members: Members, name: str) -> str | None:
 def role_name(members: Members | None, number: int) -> str:
     """Return the name of a role; its number if it is not known."""
     roles = members.roles if members else ()
-    return next((role.name for role in roles if role.id == number), f"{_UNKNOWN}{number}")
+    return next((role.name for role in roles if role.id == number), f"{_BY_ID}{number}")
 
 
 def user_name(members: Members | None, identifier: str) -> str:
     """Return the email of a user, else the name; the id if it is not known."""
     users = members.users if members else ()
     names = (it.email.lower() or it.username for it in users if it.id == identifier)
-    return next(names, f"{_UNKNOWN}{identifier}")
+    return next(names, f"{_BY_ID}{identifier}")
 
 
 def provider_problem(access: Access, published: Published | None, host: str) -> Problem | None:
@@ -124,7 +126,7 @@ def with_provider_name(access: Access, published: Published) -> Access:
     if not number:
         return access
     names = (name for name, it in (published.providers or {}).items() if it == number)
-    return _with_provider(access, next(names, _UNKNOWN + number))
+    return _with_provider(access, next(names, _BY_ID + number))
 
 
 def with_provider_id(access: Access, published: Published, live: Detail | None) -> Access:

@@ -83,7 +83,7 @@ def of(raw: RawSnapshot) -> Needs:
     return Needs(
         members="roles" in used or "users" in used or is_damaged,
         private="private" in used or may_be_private,
-        response_headers=any(it.get("responseHeaderModifier") for it in _filters(raw)),
+        response_headers=any(it.get("responseHeaderModifier") for it in _route_filters(raw)),
         locks=used.intersection(LOCKS),
         # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
         # wait if the key may not list the private resources.
@@ -136,7 +136,7 @@ def _annotations(raw: RawSnapshot) -> list[Raw]:
     return [part(body, "metadata", "annotations") for body in bodies]
 
 
-def _filters(raw: RawSnapshot) -> Iterator[Raw]:
+def _route_filters(raw: RawSnapshot) -> Iterator[Raw]:
     for body in raw.objects.get(HTTP_ROUTE, ()):
         for rule in _maps(part(body, "spec"), "rules"):
             for holder in (rule, *_maps(rule, "backendRefs")):
@@ -154,14 +154,14 @@ def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     private = not published.private_asked and any(it.private for it in remembered)
     headers = published.response_headers is None and any(it.response_headers for it in remembered)
     members = published.members is None and (private or _names_members(snapshot, plan))
-    names = False
+    private_names = False
     if not published.private_asked and not published.private_refused:
-        names = _may_meet_private_resource(snapshot, plan, memory)
+        private_names = _may_meet_private_resource(snapshot, plan, memory)
     # A host that only loses its provider counts too, so that the plan can name the old one.
     providers = published.providers is None and any(
         SSO_PROVIDER in it.spec.access.pass_through for it in plan.resources
     )
-    return Needs(members, private, headers, names=names, providers=providers)
+    return Needs(members, private, headers, names=private_names, providers=providers)
 
 
 def _names_members(snapshot: Snapshot, plan: Plan) -> bool:

@@ -40,8 +40,8 @@ def connect(
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.
         waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
-    known = Dialect(word) if word else None
-    return client.connect(server, environment, waits, known).reader
+    remembered_dialect = Dialect(word) if word else None
+    return client.connect(server, environment, waits, remembered_dialect).reader
 
 
 def read(
@@ -99,14 +99,14 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
             published = replace(published, providers={}, providers_unread=str(error))
     if needs.response_headers or needs.rule_kinds:
         # A dialect that pic remembers has only its word.
-        said = reader.dialect if reader.dialect.update else dialect(reader.connection)
+        described = reader.dialect if reader.dialect.update else dialect(reader.connection)
         missing = frozenset(
             kind.name
             for kind in NEWER_KINDS
-            if said.matches and kind.pangolin_name not in said.matches
+            if described.matches and kind.pangolin_name not in described.matches
         )
         published = replace(
-            published, response_headers=said.response_headers, missing_rule_kinds=missing
+            published, response_headers=described.response_headers, missing_rule_kinds=missing
         )
     if needs.private or needs.names:
         return _with_private(reader, published, is_needed=needs.private)

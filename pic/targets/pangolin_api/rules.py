@@ -153,25 +153,25 @@ class ApiRules(HostRules):
         if not other.pangolin_id:
             return None
         host = applicant.host
-        is_private = other.pangolin_id.private
+        noun = "private resource" if other.pangolin_id.private else "resource"
         if kind is OwnerKind.OTHER_STACK:
-            usual = self._of_stack(applicant, other)
+            advice = self._advice_for_other_stack(applicant, other)
         elif kind is OwnerKind.EARLIER:
-            usual = (
+            advice = (
                 f"it belongs to the stack in {wording.setting('adoptFrom')}. Remove the host from"
                 " that stack"
             )
         else:
-            usual = self._of_stranger(applicant, other)
+            advice = self._advice_for_foreign(applicant, other)
         if other.refusal:
-            usual = f"{wording.setting('takeOver')} cannot take it over: {other.refusal}"
+            advice = f"{wording.setting('takeOver')} cannot take it over: {other.refusal}"
         message = (
-            f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
-            f" already exposes {host}, and {way_out or usual}"
+            f"the {noun} {other.spec.name!r} ({other.name}) of Pangolin"
+            f" already exposes {host}, and {way_out or advice}"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
-    def _of_stack(self, applicant: Applicant, other: LiveResource) -> str:
+    def _advice_for_other_stack(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource of another stack, which may be abandoned."""
         host = applicant.host
         others = self._memory.other_entries(host) if self._memory else ()
@@ -186,9 +186,11 @@ class ApiRules(HostRules):
                 f" {wording.command('help')} state#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
-        if STACK_ID_LABEL in other.labels and not stack:
+        # Of foreign resources, only those of a stack with this stack's name have that label.
+        is_of_namesake = STACK_ID_LABEL in other.labels
+        if is_of_namesake and not stack:
             return "a stack with this name and another id created it. See the warning StackRebuilt"
-        if not name or STACK_ID_LABEL in other.labels:
+        if not name or is_of_namesake:
             return way_out
         if (other.pangolin_id.private or applicant.is_private) and not stack:
             return way_out
@@ -202,7 +204,7 @@ class ApiRules(HostRules):
     def _hindrances(self) -> Mapping[ResourceId, str]:
         return hindrances(self._snapshot)
 
-    def _of_stranger(self, applicant: Applicant, other: LiveResource) -> str:
+    def _advice_for_foreign(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
         noun = "port" if other.port else "host"
         # pic takes a resource over only for a public host.

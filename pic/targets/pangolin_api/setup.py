@@ -28,16 +28,16 @@ def review(
     if unset := list(_unset(settings)):
         return SetupResult(problems=unset, is_open=True)
     # In a migration, the setting also names the tunnel of the operator's hosts.
-    chooses = not has_site and not settings.capabilities.objects
+    must_choose_site = not has_site and not settings.capabilities.objects
     if not credentials.is_given(KEY, environment):
-        site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if chooses else ""
-        is_open = chooses and not site
+        site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if must_choose_site else ""
+        is_open = must_choose_site and not site
         return SetupResult(site, is_open=is_open, unchecked=list(_unchecked(lacks_site=is_open)))
     context = DoctorContext(
         file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
     )
     sites = _sites(context, settings)
-    site = _choose(sites, settings, ask) if chooses else ""
+    site = _choose(sites, settings, ask) if must_choose_site else ""
     settings = replace(settings, default_tunnel=site or settings.default_tunnel)
     problems: list[Line] = []
     warnings = []

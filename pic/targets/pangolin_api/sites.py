@@ -44,9 +44,13 @@ def placed(
     if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
         # A killed run leaves a host without a target, or between two sites. It is held like that.
         return in_force(detail.targets)
-    ids = [site_id(published, name) for name in spec.tunnel.sites] if spec.tunnel else [None]
-    found = [it for it in ids if it is not None]
-    return [(site, it) for site in found for it in spec.targets] if found == ids else None
+    if spec.tunnel is None:
+        return None
+    ids = [site_id(published, name) for name in spec.tunnel.sites]
+    existing = [it for it in ids if it is not None]
+    if existing != ids:
+        return None
+    return [(site, target) for site in existing for target in spec.targets]
 
 
 def folded(
@@ -63,15 +67,19 @@ def folded(
     for site, target in ordered:
         by_site[site].append(target)
     if len(by_site) == 1:
-        return TunnelRef(site_name(published, ordered[0][0])), tuple(by_site[ordered[0][0]])
+        [only_site] = by_site
+        return TunnelRef(site_name(published, only_site)), tuple(by_site[only_site])
     # A check that pic did not set is no difference, also where only one site has it.
     backends = {tuple(replace(it, health=None) for it in own) for own in by_site.values()}
     if len(backends) != 1:
         return None, tuple(target for _, target in ordered)
-    return TunnelRef.of_sites(site_name(published, site) for site in by_site), tuple(
-        same[0] if len(set(same)) == 1 else replace(same[0], health=CHECK_UNKNOWN)
-        for same in zip(*by_site.values(), strict=True)
-    )
+    tunnel = TunnelRef.of_sites(site_name(published, site) for site in by_site)
+    merged = []
+    # Each site has a copy of each backend, and the copies can differ only in their health check.
+    for copies in zip(*by_site.values(), strict=True):
+        are_equal = len(set(copies)) == 1
+        merged.append(copies[0] if are_equal else replace(copies[0], health=CHECK_UNKNOWN))
+    return tunnel, tuple(merged)
 
 
 def in_force(targets: Iterable[PublicTarget | Backend]) -> list[tuple[int, Backend]]:

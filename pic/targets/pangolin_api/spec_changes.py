@@ -31,7 +31,8 @@ def between(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldCh
     """
     if (listed_only and _agrees_with_list(planned, live)) or planned == live:
         return
-    new, old = (_comparable(spec, listed_only=listed_only) for spec in (planned, live))
+    new = _comparable(planned, listed_only=listed_only)
+    old = _comparable(live, listed_only=listed_only)
     old = replace(old, targets=paired(new.targets, old.targets))
     absent = _null_target_fields((*new.targets, *old.targets))
     for path, (value, found) in unequal(

@@ -47,13 +47,18 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
     sites = _sites(row, published)
     problems = [*_problems(live, row, planned), *_of_sites(sites), *_of_targets(row)]
     detail = published.detail(row.id)
-    if sent := detail and detail.forwarding.get(forwarding.PROXY_PROTOCOL):
+    sent = detail.forwarding.get(forwarding.PROXY_PROTOCOL) if detail else None
+    if sent:
         note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
         problems.append(HostProblem(Link.RESOURCE, ReadyState.READY, note))
     # Only a host on the internet has an address that anyone can open.
     has_url = not row.private and not row.port
-    blocked = bool(live.spec.http.block_access)
-    phase = DISABLED if not row.enabled else BLOCKED if blocked else PUBLISHED
+    if not row.enabled:
+        phase = DISABLED
+    elif live.spec.http.block_access:
+        phase = BLOCKED
+    else:
+        phase = PUBLISHED
     return StatusRow(
         live.host,
         *live.key,

@@ -35,31 +35,31 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     A resource that the setting names, and that pic cannot take over, has the cause in `refusal`.
     """
     published = snapshot.published or Published()
-    named = _named(snapshot, settings)
+    named = _named_by_setting(snapshot, settings)
     if not named:
         return snapshot
     hindrances = rules.hindrances(snapshot)
     rows = {it.host: it for it in named if it.id not in hindrances}
     obstacles: dict[str, Stop] = {}
-    rest = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
+    other_lives = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
 
-    def planned(*lives: LiveResource) -> Iterator[Resource]:
-        trial = replace(snapshot, live=(*rest, *lives))
+    def trial_plan(*lives: LiveResource) -> Iterator[Resource]:
+        trial = replace(snapshot, live=(*other_lives, *lives))
         # What a proxy's filters mean for a host depends on the login that its resource keeps.
         stack = memory.ownership.stack
         request = PlanRequest(trial, settings, stack, memory, checks_proxies=bool(lives))
-        answers = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
-        desired = desired_hosts(request, answers, NoticeLog())
+        host_rules = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
+        desired = desired_hosts(request, host_rules, NoticeLog())
         # The real plan stops at the conflict, so only a trial finds what else is in the way.
         obstacles.update(desired.obstacles)
         return (it for it in desired.resources if it.host in rows)
 
     # Only planning knows who gets a host: classes, policies and precedence decide.
-    offers = {it.host: _offer(published, rows[it.host], it) for it in planned()}
+    offers = {it.host: _as_live_host_of(published, rows[it.host], it) for it in trial_plan()}
     taken = {
         offers[it.host].pangolin_id: offers[it.host]
-        for it in planned(*offers.values())
-        if it.host in offers and _keeps(it, offers[it.host])
+        for it in trial_plan(*offers.values())
+        if it.host in offers and _is_written_to(it, offers[it.host])
     }
     refusals = {
         it.id: hindrances.get(it.id) or obstacles.get(it.host, _NOT_PUBLIC).message for it in named
@@ -71,7 +71,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in lives))
 
 
-def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
+def _named_by_setting(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
     """Return the resources that the setting names, of no stack or of that in `pic:adoptFrom`.
 
     Without its register, only the name tells that stack, and a stack of another cluster may have
@@ -91,7 +91,7 @@ def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
     return [row for row in rows if row.host in hosts and row.id in ids]
 
 
-def _offer(published: Published, row: PublicResource, resource: Resource) -> LiveResource:
+def _as_live_host_of(published: Published, row: PublicResource, resource: Resource) -> LiveResource:
     entry = HostEntry(row.host, *resource.key)
     # The id of the stack would say that a run has made it, and so has written a register.
     labels = resource.owners[0].labels(resource.labels[names.STACK_LABEL], "")
@@ -103,7 +103,7 @@ def _offer(published: Published, row: PublicResource, resource: Resource) -> Liv
     return replace(live, spec=spec, suspended=True)
 
 
-def _keeps(resource: Resource, live: LiveResource) -> bool:
+def _is_written_to(resource: Resource, live: LiveResource) -> bool:
     """Say whether a planned host is written to a resource, which so keeps its id."""
     return not resource.held and resource.key == live.key and not resource.spec.access.private
 
@@ -113,12 +113,12 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
     snapshot = request.snapshot
     planned = {it.key: it for it in plan.resources}
     offers = {it.pangolin_id: it for it in snapshot.live if it.offered and it.key in planned}
-    for row in _named(snapshot, request.settings):
+    for row in _named_by_setting(snapshot, request.settings):
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):
             resource = planned[live.key]
             kept, _ = forwarding.fates(snapshot.published or Published(), row.id, resource)
-            stays = enumerated(("its id", *kept, *_staying(resource, live)))
+            stays = enumerated(("its id", *kept, *_kept_protection(resource, live)))
             message = (
                 f"pic takes over {title}. The resource gets a new niceId and name, and the"
                 " backends of the Ingress, route or Service that asks for it. Deleting that"
@@ -147,25 +147,28 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
             yield Notice(Reason.LEFT_BEHIND, Ref("Host", "", live.host), message, live.host)
 
 
-def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
+def _kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource has and keeps."""
-    has = live.policy
-    asked = resource.spec.policy
-    if has.shared:
-        yield f"shared policy {has.shared}"
-    if has.sso and asked.sso:
+    current = live.policy
+    planned = resource.spec.policy
+    if current.shared:
+        yield f"shared policy {current.shared}"
+    if current.sso and planned.sso:
         yield "its login (sso)"
-    if has.blocked and asked.blocked:
+    if current.blocked and planned.blocked:
         yield "its block" if live.spec.enabled else "a block in place of being disabled"
     yield from unmanaged(resource, live)
 
 
 def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource keeps, although no annotation sets it."""
-    has = live.policy
-    asked = resource.spec.policy
-    yield from in_words(has.taking(OPEN, asked.managed))
-    # Unknown members do not count without `sso`.
-    unknown = {*has.remembered, *has.unknown}.difference(() if has.sso else MEMBERS)
+    current = live.policy
+    set_by_annotations = resource.spec.policy.managed
+    not_annotated = current.taking(OPEN, set_by_annotations)
+    yield from in_words(not_annotated)
+    unknown = {*current.remembered, *current.unknown}
+    if not current.sso:
+        # Roles and users matter only with `sso`.
+        unknown.difference_update(MEMBERS)
     if unread := sorted(word for part, word in WORDS.items() if part in unknown):
         yield f"the settings that pic has not read and no annotation sets ({', '.join(unread)})"

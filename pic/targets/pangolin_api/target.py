@@ -80,18 +80,29 @@ class PangolinApi(Target):
         """Add what the organisation has, or why it could not be read, unless `raw` has it."""
         if not settings.pangolin_url or raw.published is not None:
             return raw
-        remembered = _remembered(raw, settings)
-        age = timedelta(hours=settings.deep_read_hours)
-        is_due = remembered is not None and known.is_due(remembered, raw.now, age)
-        word = remembered.word if remembered and not is_due else ""
+        remembered = _known_organisation(raw, settings)
+        interval = timedelta(hours=settings.deep_read_hours)
+        last_deep_read = ""
+        is_deep_read_due = False
+        # The API's paths say `resource` or `public-resource`. If this is empty, pic asks which.
+        word_for_resource = ""
+        if remembered is not None:
+            last_deep_read = remembered.read
+            is_deep_read_due = known.is_due(remembered, raw.now, interval)
+            if not is_deep_read_due:
+                word_for_resource = remembered.word
         try:
-            asked = needs.of(needs.asking(raw, settings))
-            published = reading.read(settings, environment, timeouts, word, needs=asked)
+            # Roles, users and private resources are listed only if the cluster uses them.
+            relevant_objects = needs.asking(raw, settings)
+            extra_lists = needs.of(relevant_objects)
+            published = reading.read(
+                settings, environment, timeouts, word_for_resource, needs=extra_lists
+            )
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
-        deep_read = remembered.read if remembered else ""
-        return replace(raw, published=replace(published, deep_read=deep_read, due=is_due))
+        published = replace(published, deep_read=last_deep_read, due=is_deep_read_due)
+        return replace(raw, published=published)
 
     def read_details(
         self, snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
@@ -100,18 +111,18 @@ class PangolinApi(Target):
         published = snapshot.published
         if published is None:
             return snapshot
-        lists = needs.missing(snapshot, published, plan, request.memory)
+        missing_lists = needs.missing(snapshot, published, plan, request.memory)
         wanted = detail_levels.what_to_read(snapshot, plan, request.memory, request.read_options)
         # No question is asked twice, so that planning ends whatever the answer was.
         questions = [it for it in wanted if it.level > published.level(it.row.id)]
-        if lists == needs.NOTHING and not questions:
+        if missing_lists == needs.NOTHING and not questions:
             return snapshot
         try:
             reader = reading.connect(
                 settings, request.environment, request.timeouts, published.word
             )
-            if lists != needs.NOTHING:
-                more = reading.with_needs(reader, published, lists)
+            if missing_lists != needs.NOTHING:
+                more = reading.with_needs(reader, published, missing_lists)
             else:
                 hosts = request.reader or host_reading.ApiHostReader(reader, published.members)
                 more = host_reading.answered(
@@ -155,19 +166,20 @@ class PangolinApi(Target):
         snapshot = request.snapshot
         memory = request.memory
         settings = request.settings
-        unmoved = publishing.unmoved(snapshot, memory, settings)
-        answers = rules.ApiRules(snapshot, unmoved, memory)
-        desired = desired_hosts(request, answers, notices)
+        still_with_operator = publishing.unmoved(snapshot, memory, settings)
+        host_rules = rules.ApiRules(snapshot, still_with_operator, memory)
+        desired = desired_hosts(request, host_rules, notices)
         asked = unconfirmed_writes.with_access_cleared(desired.resources, snapshot, memory)
-        planned = publishing.with_unlisted(snapshot, tuple(forwarding.with_losses(asked, snapshot)))
-        moving = publishing.taken_over(snapshot, planned)
+        with_losses = tuple(forwarding.with_losses(asked, snapshot))
+        planned = publishing.with_unlisted(snapshot, with_losses)
+        taken_from_operator = publishing.taken_over(snapshot, planned)
         unmanaged = {
             it.key: it for it in snapshot.live if it.policy.shared or it.access.why or it.ambiguity
         }
         for resource in planned:
             if live := unmanaged.get(resource.key):
                 notices.put(rules.unmanaged(resource, live))
-            if row := moving.get(resource.host):
+            if row := taken_from_operator.get(resource.host):
                 message = rules.taking_over(resource.host, row)
                 about = Ref("PangolinResource", *resource.key)
                 reason = Reason.RESOURCE_TAKEN_OVER
@@ -276,14 +288,14 @@ class PangolinApi(Target):
         """Return the resource as pic would read it back."""
         del settings
         labels = resource.labels
-        made = ResourceId(number)
+        pangolin_id = ResourceId(number)
         # Pangolin stores no owners. A deployment finds the source of a host again, but no Gateway.
         if labels.get(names.KIND_LABEL) == names.GATEWAY:
             labels = {**labels, names.UID_LABEL: ""}
         if resource.spec.access.private:
-            made = ResourceId.of_private(number)
+            pangolin_id = ResourceId.of_private(number)
         place = *resource.key, str(number), resource.host
-        return PangolinHost(*place, labels, spec=resource.spec, pangolin_id=made)
+        return PangolinHost(*place, labels, spec=resource.spec, pangolin_id=pangolin_id)
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return the host as it was declared."""
@@ -296,7 +308,7 @@ class PangolinApi(Target):
         yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
 
 
-def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
+def _known_organisation(raw: RawSnapshot, settings: Settings) -> Known | None:
     """Return what the register of this stack says of this organisation."""
     found = register.organisations(raw.objects.get(CONFIG_MAP, ()))
     return next((it for it in found if matches_settings(it, settings)), None)
