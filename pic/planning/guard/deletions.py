@@ -156,7 +156,8 @@ class Deletions:
         if live is None or not live.is_observed or live.port:
             return _Loss()
         self.at_stake.add(host.id)
-        return _Loss(tuple(hand_made.in_words(live, self._request.memory)), live.read_failure)
+        words = tuple(hand_made.in_words(live, self._request.memory))
+        return _Loss(words=words, read_failure=live.read_failure)
 
     def _held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
         """Return the held deletion of a host that is closed in the meantime."""

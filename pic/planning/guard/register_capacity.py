@@ -46,14 +46,14 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     resources = {it.host: it for it in desired.resources}
     records = {record_id(it): it for it in desired.records}
     builder = RegisterBuilder(
-        memory,
-        inventory,
-        request.settings,
-        request.snapshot.cluster_id,
-        {},
+        memory=memory,
+        inventory=inventory,
+        settings=request.settings,
+        cluster_id=request.snapshot.cluster_id,
+        serials={},
         gateways=desired.gateways,
     )
-    register = builder.register(resources, records, {})
+    register = builder.register(resources, records, reasons={})
     ingresses = request.snapshot.sources_by_key()
     obstacles = dict(desired.obstacles)
     refused = list(desired.refused_records)
@@ -116,7 +116,7 @@ def _keep_record(records: dict[str, Record], name: str, old: AnyEntry | None) ->
     """Replace a record in `records` by its old form, or drop it. Return the desired record."""
     wanted = records.pop(name)
     if isinstance(old, RecordEntry) and not old.gone:
-        records[name] = Record(old.host, old.ip, (), held=True)
+        records[name] = Record(old.host, old.ip, owners=(), held=True)
     return wanted
 
 
@@ -210,9 +210,11 @@ def _left_out(fixed: list[AnyEntry], changes: list[EntryChange]) -> Iterator[Ent
 
     ordered = sorted(changes, key=order)
     small_count = sum(shares[new.namespace] <= _SMALL_SHARE_BYTES for new, _ in ordered)
-    count = _count_fitting(fixed, ordered, 0, small_count, _HARD_LIMIT)
+    count = _count_fitting(fixed, ordered, low=0, high=small_count, limit=_HARD_LIMIT)
     if count == small_count:
-        count = _count_fitting(fixed, ordered, small_count, len(ordered), _SOFT_LIMIT)
+        count = _count_fitting(
+            fixed, ordered, low=small_count, high=len(ordered), limit=_SOFT_LIMIT
+        )
     yield from ordered[count:]
 
 

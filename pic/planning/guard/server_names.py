@@ -81,7 +81,9 @@ def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
         known = hosts.known.get(host)
         is_established = known and (known.live or known.entry.namespace == planned.namespace)
         if not is_established and not planned.adopts and planned.owners:
-            subject = known or HostSubject(host, HostEntry(host, *planned.key), None, planned)
+            subject = known or HostSubject(
+                host, HostEntry(host, *planned.key), live=None, planned=planned
+            )
             new_state = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
             yield subject, new_state, planned.owners[0].about.title
 
@@ -101,7 +103,7 @@ def _new_records(
         owner = planned.owners[0]
         entry = request.memory.last_record(name)
         if entry is None or entry.namespace not in ("", owner.namespace):
-            subject = RecordSubject(
-                name, entry or RecordEntry(name, "", owner.namespace), None, planned
-            )
+            if entry is None:
+                entry = RecordEntry(name, ip="", namespace=owner.namespace)
+            subject = RecordSubject(name, entry, live=None, planned=planned)
             yield subject, f"{owner.namespace} ({planned.ip})", owner.about.title

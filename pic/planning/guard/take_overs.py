@@ -63,10 +63,10 @@ def with_reach(
         new_values = (new_backends, *(it.difference[1] for it in others))
         found.append(
             GuardedChange(
-                Verdict.WEAKENED,
-                host,
-                ("backends", "; ".join(new_values)),
-                ". Besides, ".join((reason, *(it.reason for it in others))),
+                verdict=Verdict.WEAKENED,
+                subject=host,
+                difference=("backends", "; ".join(new_values)),
+                reason=". Besides, ".join((reason, *(it.reason for it in others))),
                 tokens=tuple(token for it in others for token in it.tokens),
                 cause="".join(it.cause for it in others),
                 meanwhile="is not taken over, and stays as it is",

@@ -73,7 +73,11 @@ def changes(
             guards_login_and_block = name not in moving and request.snapshot.schema.protection
             with_routes = change_reasons.with_routes(resource, desired, ingresses)
             widened = _WidenedHost(
-                host, with_routes, wanted, ingresses, guards_login_and_block=guards_login_and_block
+                host=host,
+                resource=with_routes,
+                wanted=wanted,
+                ingresses=ingresses,
+                guards_login_and_block=guards_login_and_block,
             )
             for change in widened.changes(before):
                 reworded = _with_allow_list_reason(request, change, ingresses)
@@ -237,7 +241,10 @@ class _WidenedHost:
             # One difference serves both the reports and the digests of release 0.2.
             difference = _difference(others)
             yield self._other_widenings(
-                difference, difference, others, frozenset(Part) - lost_parts
+                difference=difference,
+                difference_0_2=difference,
+                found=others,
+                parts=frozenset(Part) - lost_parts,
             )
 
     def _lost_login_or_block(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
@@ -271,10 +278,10 @@ class _WidenedHost:
         difference = what, protections.shown(self.wanted)
         difference_0_2 = what, protections.token(self.resource.spec.policy)
         return GuardedChange(
-            Verdict.WEAKENED,
-            host,
-            difference,
-            reason,
+            verdict=Verdict.WEAKENED,
+            subject=host,
+            difference=difference,
+            reason=reason,
             difference_0_2=difference_0_2,
             parts=parts,
             ends_login_or_block=True,
@@ -311,7 +318,7 @@ class _WidenedHost:
         _, widenings_in_words = _difference(found)
         difference = kept_while_held, f"{widenings_in_words} ({label_prefix}{label})"
         difference_0_2 = kept_while_held, f"{widenings_in_words} ({label_prefix}{label_0_2})"
-        change = self._other_widenings(difference, difference_0_2, found, frozenset(Part))
+        change = self._other_widenings(difference, difference_0_2, found, parts=frozenset(Part))
         if BLOCK in lost:
             return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")
         return change
@@ -340,10 +347,10 @@ class _WidenedHost:
             members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
             meanwhile = f"lets in no further {members}"
         return GuardedChange(
-            Verdict.WEAKENED,
-            self.host,
-            difference,
-            reason,
+            verdict=Verdict.WEAKENED,
+            subject=self.host,
+            difference=difference,
+            reason=reason,
             difference_0_2=difference_0_2,
             parts=parts,
             meanwhile=meanwhile,

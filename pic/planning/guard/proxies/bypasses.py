@@ -25,7 +25,9 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
     if before and before.address == virtual_host.proxy.address:
         logins.update(before.logins)
         others.update(before.filters)
-    return ProxyEntry(virtual_host.proxy.address, tuple(sorted(logins)), tuple(sorted(others)))
+    return ProxyEntry(
+        virtual_host.proxy.address, logins=tuple(sorted(logins)), filters=tuple(sorted(others))
+    )
 
 
 def change(
@@ -51,7 +53,7 @@ def change(
         before = passed(live_virtual_host, before)
     if before is None or planned.held:
         return None
-    after = passed(virtual_host) if virtual_host else ProxyEntry("")
+    after = passed(virtual_host) if virtual_host else ProxyEntry(address="")
     if after.address == before.address:
         return None
     lost = set(before.logins).difference(after.logins, after.filters)
@@ -67,4 +69,10 @@ def change(
     difference = kept_while_held, f"{backends} without {lost_names}"
     # The register keeps this token once the change is approved, so that pic asks only once.
     token = f"detour@{digest_of(*difference)[:8]}"
-    return GuardedChange(Verdict.WEAKENED, host, difference, reason, tokens=(token,))
+    return GuardedChange(
+        verdict=Verdict.WEAKENED,
+        subject=host,
+        difference=difference,
+        reason=reason,
+        tokens=(token,),
+    )

@@ -77,7 +77,12 @@ class ProxyLogins:
         kept_while_held = "protection" if host.live else "unpublished state"
         difference = kept_while_held, "public"
         return GuardedChange(
-            Verdict.WEAKENED, host, difference, reason, tokens=(self.token,), cause=lost_names
+            verdict=Verdict.WEAKENED,
+            subject=host,
+            difference=difference,
+            reason=reason,
+            tokens=(self.token,),
+            cause=lost_names,
         )
 
     def added_to(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
@@ -118,7 +123,7 @@ def compared(
     """
     # A change of the proxy is a matter for `bypasses`.
     if before is None or before.address != virtual_host.proxy.address:
-        before = ProxyEntry("")
+        before = ProxyEntry(address="")
     # Release 0.3 has stored only the names.
     if before.logins and not before.protected:
         before = replace(before, protected=(HOST_MARK,))

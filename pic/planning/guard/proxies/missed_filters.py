@@ -80,7 +80,8 @@ class FilterHistory:
         self.missed: list[MissedFilter] = []
         for name, kind in self._remembered_marks:
             if exposed := self._exposed_routes((name, kind)):
-                self.missed.append(MissedFilter(name, kind == FilterKind.LOGIN, exposed))
+                is_login = kind == FilterKind.LOGIN
+                self.missed.append(MissedFilter(name, is_login=is_login, routes=exposed))
 
     def added_to(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
         """Return an entry with the filters that the register must keep.

@@ -40,4 +40,4 @@ class ProxyOffers:
             message += f". To accept it for this host, {wording.step(remedy)}"
         else:
             message += f". To accept it, {wording.step(remedy)}"
-        return Notice(reason, about, message, host, remedy=remedy)
+        return Notice(reason=reason, about=about, message=message, host=host, remedy=remedy)

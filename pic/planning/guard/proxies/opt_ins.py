@@ -165,7 +165,7 @@ def _exposed_item(served: ServedObject, policy: AccessPolicy, words: str) -> Exp
     if policy.level is AccessLevel.PUBLIC:
         approvals |= approval_tokens(served.routes, *pic_annotations, "everyone")
     token = token_for(served.about, *sorted(served.paths), *pic_annotations)
-    return ExposedItem(token, approvals, served.about.title, words)
+    return ExposedItem(token=token, approvals=approvals, cause=served.about.title, words=words)
 
 
 def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:

@@ -114,9 +114,9 @@ class SharedHostGuard:
         host = self._hosts.known.get(planned.host)
         if host is None:
             blank_entry = HostEntry(planned.host, *planned.key)
-            host = HostSubject(planned.host, blank_entry, None, planned)
+            host = HostSubject(planned.host, blank_entry, live=None, planned=planned)
         noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-        change = unapproved.change(host, f"away from the {noun}")
+        change = unapproved.change(host, while_held=f"away from the {noun}")
         if is_behind:
             change = replace(change, meanwhile="stays with its present owners")
         self.changes.append(change)
@@ -136,9 +136,9 @@ class SharedHostGuard:
             self._hold_opening(host, planned, virtual_host, logins)
             return
         if unapproved.blocks and self._can_block:
-            self.changes.append(unapproved.change(host, "blocked"))
+            self.changes.append(unapproved.change(host, while_held="blocked"))
         elif unapproved.items and not planned.spec.http.block_access:
-            self.offers.append(unapproved.change(host, ""))
+            self.offers.append(unapproved.change(host, while_held=""))
         if self._loss_blocks_host(logins, unapproved):
             self.changes.append(logins.change(host))
             self._blocked_for_lost_login.add(host.id)
@@ -159,7 +159,7 @@ class SharedHostGuard:
         )
         to_hold = []
         if unapproved.items:
-            to_hold.append(unapproved.change(host, "as closed as it is"))
+            to_hold.append(unapproved.change(host, while_held="as closed as it is"))
         if logins.lost:
             to_hold.append(logins.change(host))
         # No part of the host's access may widen during the hold.
@@ -189,7 +189,7 @@ class SharedHostGuard:
         before = entry.proxy if entry else None
         unlisted = self._opt_ins.unlisted
         owners = self._owners(resource)
-        return lost_logins.compared(virtual_host, before, policy, unlisted, owners)
+        return lost_logins.compared(virtual_host, before, policy, unlisted=unlisted, owners=owners)
 
     def _unapproved_as_new(
         self, resource: Resource, virtual_host: VirtualHost, *, counts_unlisted: bool
@@ -280,13 +280,23 @@ class SharedHostGuard:
         if is_new:
             needing_own_opt_in |= opt_ins.beyond_sources(virtual_host, sources)
         not_opted_in = self._opt_ins.missing(
-            virtual_host, policy, sources, owners, needing_own_opt_in
+            virtual_host,
+            policy,
+            sources=sources,
+            owners=owners,
+            needing_own_opt_in=needing_own_opt_in,
         )
         routes = [it for it in not_opted_in if not it.is_approved(approved)]
         unknown = virtual_host.unknown(policy)
         unknown = [it for it in unknown if not ExposedItem.of_filter(it).is_approved(approved)]
         on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
-        return Unapproved(virtual_host, routes, unknown, on_new_routes, owners)
+        return Unapproved(
+            virtual_host=virtual_host,
+            routes=routes,
+            unknown=unknown,
+            on_new_routes=on_new_routes,
+            owners=owners,
+        )
 
     def settle(self, builder: PlanBuilder, approved_changes: Sequence[GuardedChange]) -> None:
         """Record the approvals in the planned resources, and block the hosts that must be blocked.
@@ -376,7 +386,7 @@ class SharedHostGuard:
         """Return the approval tokens that the register must keep for a host."""
         if not approved:
             return ()
-        present = self._unapproved(resource, virtual_host, set(), is_new=True).items
+        present = self._unapproved(resource, virtual_host, approved=set(), is_new=True).items
         # Pangolin may keep strangers away from a filter for now.
         present += map(ExposedItem.of_filter, virtual_host.unknown(OPEN))
         return tuple(sorted(still_approved(approved, present, is_held=resource.held)))
@@ -494,7 +504,7 @@ class SharedHostGuard:
         # A host that has to stay at its old proxy has no offer, and still exposes its routes.
         if offer is None and not resource.held:
             return
-        unapproved = self._unapproved(resource, virtual_host, set(resource.shared))
+        unapproved = self._unapproved(resource, virtual_host, approved=set(resource.shared))
         if not unapproved.items:
             return
         reason = Reason.UNKNOWN_FILTER

@@ -37,12 +37,12 @@ class ExposedItem:
     @classmethod
     def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
         """Return the item for a filter, with its present content, in front of a route."""
-        return cls(route_filter.token, route_filter.approvals, route_filter.filter.name)
+        return cls(route_filter.token, route_filter.approvals, cause=route_filter.filter.name)
 
     @classmethod
     def of_unread(cls, token: str, words: str) -> "ExposedItem":
         """Return the item for routes that pic cannot see."""
-        return cls(token, {token}, token, words)
+        return cls(token=token, approvals={token}, cause=token, words=words)
 
     def is_approved(self, approved: AbstractSet[str]) -> bool:
         """Say whether the tokens of a host's register entry cover the item."""
@@ -119,10 +119,10 @@ class Unapproved:
         unverified = {it.token for it in self.virtual_host.unverified(OPEN)}
         tokens_0_2 = [it for it in tokens if it not in unverified]
         return GuardedChange(
-            Verdict.SHARED,
-            host,
-            (while_held, ", ".join(tokens)),
-            self.in_words("would also expose"),
+            verdict=Verdict.SHARED,
+            subject=host,
+            difference=(while_held, ", ".join(tokens)),
+            reason=self.in_words("would also expose"),
             difference_0_2=(while_held, ", ".join(tokens_0_2)),
             tokens=tuple(sorted({token for it in items for token in it.approvals})),
             cause=" and ".join(sorted({it.cause for it in items})),
