@@ -1,7 +1,12 @@
 """Defines access as code: who may pass at a host, and how its requests go on. No I/O.
 
-Every part that is None is not pic's: it stays as it is in Pangolin. A part that is empty ends what
-pic has set there before.
+Access as code is what annotations set beyond the login and the block. A *part* is one such setting:
+a field of `Access`, or an option of `pic.model.pass_through`. pic does not manage a part that is
+None, which stays as it is in Pangolin. An empty part clears what pic has set there before.
+
+A *lock* is a password, a PIN or a basic login. Its *stamp* names the version of the Secret that has
+its value. The *register* is the set of ConfigMaps in which pic remembers each host, and a *digest*
+is the hash with which a user approves a change.
 """
 
 import re
@@ -80,17 +85,21 @@ class AccessRule:
 
     @property
     def names_visitors(self) -> bool:
-        """Whether it fits only some visitors, by something that a stranger cannot choose."""
+        """Whether the rule fits only some visitors, by something that a stranger cannot choose.
+
+        An address or a country names visitors. A path does not, since anyone can ask for it.
+        """
         if self.kind is None or self.kind.is_chosen_by_visitor:
             return False
         return not self.concerns_everyone
 
     @property
     def is_possible(self) -> bool:
-        """Whether it can match any visitor. Earlier releases accepted some rules that cannot.
+        """Whether the rule can match any visitor.
 
         These cannot: a path with `?`, `//` or a broken percent escape, an unknown country, and an
-        address with an IPv6 zone such as `%eth0`.
+        address with an IPv6 zone such as `%eth0`. Release 0.1.0 accepted such rules, so the
+        register may still have them.
         """
         if self.match == "path":
             return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", self.written)
@@ -99,7 +108,10 @@ class AccessRule:
         return not (self.match in ("ip", "cidr") and "%" in self.value)
 
     def covers(self, other: "AccessRule") -> bool:
-        """Say whether it surely fits every request that another rule fits."""
+        """Say whether this rule surely fits every request that `other` fits. Actions are ignored.
+
+        `path /share/*` covers `path /share/docs`, and `cidr 10.0.0.0/8` covers `ip 10.1.2.3`.
+        """
         if self.is_total or (self.match, self.value) == (other.match, other.value):
             return True
         if self.match == other.match == "path":
@@ -118,7 +130,7 @@ class AccessRule:
 
 
 def rule(line: str) -> AccessRule:
-    """Return the rule that a line names, as `str` wrote it."""
+    """Parse a line such as `deny path /admin/*`, as `str` of a rule writes it."""
     action, _, rest = line.partition(" ")
     match, _, value = rest.partition(" ")
     return AccessRule(action, match, value)
@@ -137,7 +149,10 @@ class Rewrite:
 
 
 class Asked(Protocol):
-    """What is asked for of the parts that Pangolin keeps beside a resource; None for not at all."""
+    """Which parts a caller wants read, of those that Pangolin keeps beside a resource.
+
+    A part that is None is not asked for.
+    """
 
     @property
     def rules(self) -> object:
@@ -207,7 +222,11 @@ class Access:
         return _with_parts(self, {part: None for part, value in _parts(self).items() if not value})
 
     def clearing(self, before: "Access") -> "Access":
-        """Return a copy with an empty value for each part that only `before` sets."""
+        """Return a copy with an empty value for each part that only `before` sets.
+
+        If `before` has roles and this access does not mention any, the copy has `roles=()`. So pic
+        removes the roles in Pangolin when their annotation is removed.
+        """
         if before is NO_ACCESS:
             return self
         own_parts = _parts(self)
@@ -293,10 +312,10 @@ def as_stored(access: Access) -> dict[str, object]:
 
 
 def from_json(value: Mapping[str, object]) -> Access:
-    """Return the access that JSON says; what cannot be read counts as absent.
+    """Return the access that `as_json` or `as_stored` wrote. An absent key is an unset part.
 
     Raises:
-        MalformedError: A list is none.
+        MalformedError: A value that should be a list is not one.
     """
     if not value:
         return NO_ACCESS
@@ -320,6 +339,7 @@ def from_json(value: Mapping[str, object]) -> Access:
 
 
 def _texts(value: Raw, name: str) -> tuple[str, ...] | None:
+    """Return the list of texts under a key; None if the key is absent."""
     return tuple(map(text, sequence(value[name], name))) if name in value else None
 
 
@@ -331,9 +351,15 @@ def _flag(value: Raw, name: str) -> bool | None:
     return value[name] is True if name in value else None
 
 
-# Plans, reviews, the register and the state all show these lines.
+# Plans, reviews, the register and the state all show headers as lines such as `X-Stage: blue`. So
+# `header_lines` hides each value that may be a credential.
 
-# Names often join words without a hyphen, as in X-Apikey and X-Sessionid.
+# Names often join words without a hyphen, as in X-Apikey and X-Sessionid, so the pattern also finds
+# its terms inside a longer word. The lookarounds exempt ordinary words that contain one by chance:
+# - key: monkey, donkey, turkey, hockey, jockey, hotkey and whiskey;
+# - pass: bypass (as in X-Bypass-Cache), compass, surpass and overpass;
+# - the last line: words such as tokenizer, secretary and sessional.
+# The `$` exempts words that only begin with key, pass or auth: Keycloak, Passenger and Author.
 _SECRET_WORD = re.compile(
     r"""(?<!mon)(?<!don)(?<!tur)(?<!hoc)(?<!joc)(?<!hot)(?<!whis)keys?(?:id|hash|value)?$
     | (?<!by)(?<!com)(?<!sur)(?<!over)pass(?:word|wd|phrase|code)?s?(?:hash)?$
@@ -359,7 +385,9 @@ def is_secret_header(name: str) -> bool:
 
 
 def header_lines(rows: object) -> tuple[str, ...]:
-    """Return maps with name and value as sorted lines.
+    """Return a JSON list of `{name, value}` as sorted lines such as `X-Stage: blue`.
+
+    A value that may be a credential becomes `(hidden)`. If `rows` is no list, there are no lines.
 
     Raises:
         MalformedError: An item is no map.
@@ -399,6 +427,6 @@ def header_names(lines: Iterable[str]) -> tuple[str, ...]:
 
 
 def header_rows(headers: Iterable[str]) -> list[dict[str, str]]:
-    """Return lines as maps with name and value."""
+    """Return lines such as `X-Stage: blue` as a JSON list of `{name, value}`."""
     parts = (line.partition(": ") for line in headers)
     return [{"name": name, "value": value} for name, _, value in parts]

@@ -40,6 +40,7 @@ def _is_anchored(expression: str) -> bool:
     # Between \Q and \E, parentheses are plain text.
     if not expression.startswith("^/") or "\\Q" in expression:
         return False
+    # Only a `|` outside of all escapes, classes and groups ends the reach of the `^`.
     outside = _ESCAPE_OR_CLASS.sub("", expression)
     while _INNERMOST_GROUP.search(outside):
         outside = _INNERMOST_GROUP.sub("", outside)

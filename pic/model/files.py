@@ -1,4 +1,10 @@
-"""Defines what pic reports about the manifest files that a plan comes from. No I/O."""
+"""Defines what pic reports about the manifest files that a plan comes from. No I/O.
+
+A *review* compares two *sides*: the files of a pull request's branch, and those of its target
+branch. A *tool*, such as Helm or Kustomize, *renders* charts and other inputs into the objects that
+it applies. pic can only plan objects that are in the files, so it lists each change whose effect it
+cannot see as `Unrendered`.
+"""
 
 import shlex
 from collections.abc import Mapping
@@ -72,7 +78,11 @@ class Producer:
     """An object from which a tool makes or changes Ingresses, such as a HelmRelease.
 
     Attributes:
-        telling: The objects of its output that run or route something.
+        about: The kind, namespace and name of the object.
+        body: The object as its file has it.
+        output: Whether the files also have the objects that the tool makes from it.
+        telling: The Ingresses, HTTPRoutes and workloads in that output. If they differ between the
+            sides, that shows that the output has followed a change of this object.
     """
 
     about: Ref
@@ -141,11 +151,17 @@ class Urgency(IntEnum):
 class Unrendered:
     """An object or a file whose effect on hosts a report does not show.
 
+    For example, a branch edits the values of a HelmRelease, and the files lack the rendered chart.
+    The change may add a host or remove a login, so the report warns that it is not reviewed.
+
     Attributes:
-        change: Unknown without the files of the target branch.
+        about: The object or the file.
+        change: What the branch does to it; UNKNOWN without the files of the target branch.
         through: The keys of its values that the branch changes.
-        why: A sentence on why it is not reviewed, if that is not for want of a tool's output.
-        cause: The same as a clause, which follows the words for what the branch changes.
+        why: The whole warning, if the usual one about a missing output does not apply; else empty.
+        urgency: How likely the change is to affect hosts. Reports sort by it.
+        cause: Another reason than a missing output, as a clause that completes "the branch changes
+            KEYS, and …"; else empty. A warning uses it only if `why` is empty.
     """
 
     about: Ref
@@ -231,7 +247,7 @@ class FilesRead:
 
     @property
     def unreviewed(self) -> tuple[Unrendered, ...]:
-        """What the branch changes or may change with an unknown effect, the most urgent first."""
+        """The entries of `unrendered` that the branch changes or may change, most urgent first."""
         found = (it for it in self.unrendered if it.change is not Change.UNCHANGED)
         return tuple(sorted(found, key=lambda it: it.urgency))
 

@@ -2,6 +2,10 @@
 
 `pic.model.plan` has the other values. Everything here is as the cluster or a manifest file has it:
 hosts and paths are not normalised, and a backend may not exist.
+
+A *source* is an object that asks pic for hosts or ports, and a *route* is an HTTPRoute. A *notice*
+is a warning or remark about one object. The *register* is the set of ConfigMaps in which pic
+remembers each host and its owner.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -61,7 +65,7 @@ class Owner:
         return (cls(namespace, name, uid, kind),) if name else ()
 
     def labels(self, stack: str, stack_id: str) -> dict[str, str]:
-        """Return the labels of an object of a stack that it controls."""
+        """Return the labels for an object that a stack makes for this owner."""
         labels = names.labels(stack, self.namespace, self.name, self.uid, stack_id)
         return labels if self.kind == names.INGRESS else {**labels, names.KIND_LABEL: self.kind}
 
@@ -171,6 +175,7 @@ class PortRules:
         return map(Rule, self.hosts.split())
 
     def __len__(self) -> int:
+        """Count the ports without making their rules. Each name has one colon, as `tcp:5432`."""
         return self.hosts.count(":")
 
 
@@ -284,7 +289,10 @@ class Ingress:
 
     @property
     def precedence(self) -> str:
-        """Why it comes first among others, as messages say it: by age, or in files by its name."""
+        """The words for a source that wins by `age`, such as `the oldest Ingress`.
+
+        A source from a file may have no creation time, and then wins by its name.
+        """
         return f"the oldest {self.kind}" if self.created else f"the first {self.kind} by name"
 
 
@@ -407,7 +415,7 @@ class Requirement(NamedTuple):
     negated: bool = False
 
     def holds(self, labels: Mapping[str, str]) -> bool:
-        """Say whether labels fulfil it."""
+        """Say whether the labels of an object fulfil this term."""
         matches = self.key in labels and (self.values is None or labels[self.key] in self.values)
         return matches != self.negated
 
@@ -508,7 +516,10 @@ class Grant(NamedTuple):
 
 
 def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant]) -> bool:
-    """Say whether the routes of a namespace may use a Service."""
+    """Say whether the HTTPRoutes of a namespace may use a Service as their backend.
+
+    A Service in another namespace needs a ReferenceGrant there, for its name or for all Services.
+    """
     if backend.namespace == namespace:
         return True
     return any(
@@ -558,7 +569,7 @@ class RouteRule(NamedTuple):
 
     @property
     def for_host(self) -> Access:
-        """What its filters ask for that Pangolin does only for a whole host."""
+        """The header changes of this rule, which Pangolin can only apply to a whole host."""
         return Access(
             pass_through=OptionValues({HOST_HEADER: self.host_header}),
             headers=self.headers,
@@ -584,9 +595,10 @@ class HttpRoute(NamedTuple):
 
 
 def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
-    """Return the hosts that the annotations of Ingresses list as registered by pic.
+    """Return the hosts whose DNS records pic has made, according to an annotation of Ingresses.
 
-    The people of a namespace can write it, so it proves nothing (`pic.targets.pihole.live`).
+    Whoever may edit an Ingress can write that annotation, so it proves nothing
+    (`pic.targets.pihole.live`). Names that are no usable hosts are skipped.
     """
     managed = set()
     for ingress in ingresses:

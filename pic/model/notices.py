@@ -2,6 +2,10 @@
 
 A notice never stops a run. It appears in the plan and in the log, and a warning also becomes an
 Event of its Ingress (`pic help notices`).
+
+A *source* is an Ingress, an HTTPRoute or a Service that asks for hosts. The *guard* is the step of
+planning that *holds* a risky change: the change waits until a user approves, or *acknowledges*, its
+*digest*, a hash of the change.
 """
 
 import hashlib
@@ -51,7 +55,7 @@ class Ref:
 
     @property
     def short(self) -> str:
-        """The same where a reader expects an Ingress: only another kind is named."""
+        """The name for a text about Ingresses: `apps/web`, but `HTTPRoute apps/web`."""
         return str(self) if self.kind == INGRESS else self.title
 
 
@@ -287,7 +291,7 @@ class SourceAccount:
 
 
 def best(endings: Iterable[Ending]) -> Ending:
-    """Return what an Ingress ends as whose hosts have these endings."""
+    """Return the ending of an Ingress from the endings of its hosts: the best one counts."""
     order = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
     return min(endings, key=order.index)
 
@@ -394,10 +398,11 @@ def digest_of(*parts: object) -> str:
 
 
 def acknowledging(held: Sequence[Held]) -> str:
-    """Return the digest that lets everything through that is held; empty for nothing.
+    """Return the text that approves all held changes at once; empty if none has a digest.
 
-    For one change it is that of the change, so that it stays valid if another one is held later.
-    The digest of an offered move follows after a comma, if a held change waits with that move.
+    For one change, the text has that change's own digest, which stays valid if another change is
+    held later. A held change may also need the approval of its host's move to another namespace. If
+    that move is not in `held` itself, its digest follows after a comma.
     """
     digests = [change.digest for change in held]
     if not any(digests):

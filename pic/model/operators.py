@@ -68,7 +68,11 @@ def way_out() -> str:
 
 
 def or_the_api(pangolin_org: str | None) -> str:
-    """Return what ends the error of a missing tunnel, if the user may have meant the API."""
+    """Return a hint to append to the error about a missing tunnel; empty if none applies.
+
+    A user who has set the Pangolin organisation may have meant the Integration API, not an
+    operator.
+    """
     return f". Or {use_the_api()}" if pangolin_org else ""
 
 
@@ -82,7 +86,7 @@ def of_image(image: str) -> KnownOperator | None:
 
 
 def of_crd(*, single_target: bool) -> KnownOperator:
-    """Return the operator that the installed CRD suggests."""
+    """Return the operator that the installed CRD suggests. bovf's has one target for a host."""
     return BOVF if single_target else STEFB69
 
 

@@ -201,7 +201,7 @@ class OptionValues(Mapping[Option, Value]):
         return {option.field: value for option, value in self._values.items()}
 
     def found_in(self, fields: Mapping[str, object]) -> "OptionValues":
-        """Return the values that a resource of Pangolin has for these options."""
+        """Return the live values of the options that are set here, from a resource's JSON."""
         return OptionValues({it: it.type.from_json(fields.get(it.field)) for it in self._values})
 
 

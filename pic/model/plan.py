@@ -9,6 +9,12 @@ Three groups of values follow each other, as in a run:
 
 Every value is frozen and equal to another one with equal fields, so plans can be compared. Parsing
 has checked the types, and each docstring says what stands for an absent field.
+
+A *target* is a system that pic deploys to, such as Pangolin or Pi-hole. In a `Spec`, `targets` is
+Pangolin's word for the backends of a host. *Live* is what a target has now, and *ours* is what this
+stack has made. A *source* is an Ingress, an HTTPRoute or a Service that asks for hosts. The
+*register* is the set of ConfigMaps in which pic remembers each host and its owner. A *held* change
+waits until a user approves its *digest*, a hash of the change.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -107,14 +113,14 @@ class ReadFailure:
 
 
 def hosts_unread(read_failures: Sequence[ReadFailure]) -> bool:
-    """Say whether the target of the hosts has not said which it has."""
+    """Say whether the live hosts are unknown, because their target could not be read at all."""
     return any(
         read_failure.target != PIHOLE and not read_failure.partly for read_failure in read_failures
     )
 
 
 def require_read(read_failures: Sequence[ReadFailure]) -> None:
-    """End a verb that has shown what it could read.
+    """Fail if a target was not read. A command calls this after showing what it could read.
 
     Raises:
         TargetError: A target was not read.
@@ -144,9 +150,10 @@ KUBECTL = "kubectl"
 # The type token of a DNS record in Pulumi. Every URN contains it, so with another token the engine
 # would delete all records and create them again.
 RECORD_TYPE = "pihole:index:DnsRecord"
-# The same for a resource in Pangolin itself.
-PUBLIC_TYPE = "pangolin:index:PublicResource"
+# The same for a PangolinResource, and for a resource in Pangolin itself.
 OBJECT_TYPE = f"kubernetes:{API_VERSION}:{KIND}"
+PUBLIC_TYPE = "pangolin:index:PublicResource"
+# The names below are keys of a `PUBLIC_TYPE` in the state. A DNS record has `REPAIRS` too.
 # Its property with the name that the register knows it by, so that the state says whose it is.
 OBJECT = "object"
 # Its property that counts the updates in which the engine alone would see no change.
@@ -189,7 +196,10 @@ class TunnelRef:
 
     @classmethod
     def of_entry(cls, entry: HostEntry) -> "TunnelRef | None":
-        """Return the tunnel that the register has for a host; None if it has none."""
+        """Return the tunnel that the register has for a host; None if it has none.
+
+        The entry stores it as `NAMESPACE/NAME`.
+        """
         if not entry.tunnel:
             return None
         namespace, _, name = entry.tunnel.partition("/")
@@ -245,14 +255,18 @@ class Spec:
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who gets in by what it declares."""
+        """Who gets into the host according to this spec alone."""
         sso = bool(self.http.sso)
         blocked = bool(self.http.block_access)
         # In the CRD, an absent `enabled` means true.
         return declared(self.access, sso=sso, blocked=blocked, enabled=self.enabled is not False)
 
     def with_policy(self, policy: AccessPolicy) -> "Spec":
-        """Return the same, declaring the parts that a policy manages. Its visibility stays."""
+        """Return a copy that declares a policy's login, block, `enabled` and managed parts.
+
+        A private host stays private and a public one public, whatever the policy says. A private
+        host keeps only its roles and users, since nothing else of `Access` applies to it.
+        """
         current = self.policy
         http = self.http
         access = policy.into(self.access)
@@ -341,7 +355,7 @@ class LiveResource(HostOrPort):
         raise NotImplementedError
 
     def knowledge(self, part: Part) -> Knowledge:
-        """Return how pic knows a part of `policy`."""
+        """Return whether a part of `policy` was read, is only remembered, or is unknown."""
         del part
         return self.access
 
@@ -352,7 +366,7 @@ class LiveResource(HostOrPort):
 
     @property
     def held_spec(self) -> Spec:
-        """What pic declares to keep it as it is."""
+        """The spec that pic declares to keep this host as it is."""
         return replace(self.spec, targets=tuple(map(_without_crd_defaults, self.spec.targets)))
 
     @property
@@ -417,6 +431,7 @@ class LiveResource(HostOrPort):
 
 
 def _without_crd_defaults(target: Backend) -> Backend:
+    """Return a live backend as a plan has it: without priority and match if it has no path."""
     # The CRD sets a default priority on every target, also on the one of the whole host.
     if target.path is None:
         return replace(target, priority=None, match=None)
@@ -452,7 +467,7 @@ class LiveRecord:
         ours: Whether this stack made it. It carries the marker of the stack; with an interface of
             Pi-hole that has no markers, the register or the state has it.
         alone: Whether its line has no other name, so that pic could take it over.
-        legacy: Whether it carries the marker of earlier versions, which all stacks of a cluster
+        legacy: Whether it carries the marker from before 0.1.0, which all stacks of a cluster
             share, and nothing has shown that this stack made it. `pic.targets.pihole.live`
             decides. Until then `ours` is true.
         maker: Which other pic made it. If it is ours, this stack did so in another cluster.
@@ -470,7 +485,10 @@ class LiveRecord:
     stack_id: str = field(default="", compare=False)
 
     def is_outdated(self, ip: object) -> bool:
-        """Say whether a record of ours lacks an address, or has the marker of another cluster."""
+        """Say whether a record of ours needs a write: its address is not `ip`, or it has moved.
+
+        A record has moved if its marker, the comment on its line in Pi-hole, names another cluster.
+        """
         return self.ip != ip or self.maker is Maker.OTHER_CLUSTER
 
     @property
@@ -564,7 +582,7 @@ class Snapshot:
 
     @property
     def shows_what_is_new(self) -> bool:
-        """Whether it says what is deployed, which the files of a single commit do not."""
+        """Whether the snapshot says what is deployed, which the files of one commit do not."""
         return bool(self.cluster_id or (self.files and self.files.compared))
 
     @property
@@ -584,7 +602,7 @@ class Snapshot:
 
     @property
     def records_unread(self) -> Unanswered | None:
-        """The same for the DNS records."""
+        """Why the live DNS records are unknown; None if they were read, or not asked for."""
         return self.unread.get(PIHOLE)
 
     @property
@@ -630,9 +648,10 @@ class Resource(HostOrPort):
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who gets in once it is deployed."""
+        """Who gets in once the resource is deployed, including the protection that others set."""
         own = self.spec.policy
         if self.unmanaged.shared:
+            # A shared policy of Pangolin decides login and rules. pic can only block or disable.
             return self.unmanaged.taking(own, (Part.ENABLED, Part.BLOCKED))
         return own.filled_from(self.unmanaged)
 
@@ -736,7 +755,7 @@ def record_id(record: _RecordKey) -> str:
 
 
 class OutsideChange(StrEnum):
-    """What a branch does to such an object."""
+    """What a branch does to a PangolinResource in its files, an `OutsideExposure`."""
 
     ADDED = "added"
     CHANGED = "changed"

@@ -1,7 +1,11 @@
-"""Defines who gets into a host, whoever has set it, and the one word for that. No I/O.
+"""Defines who gets into a host, whoever has set that, and the `AccessLevel` for it. No I/O.
 
 Pangolin decides in this order: whether the host is served, the client certificate, the block, the
 rules, and then any one login method. `pic.model.widening` compares two policies.
+
+A *declaration* is what pic plans to write for a host. pic *manages* the parts that it declares, and
+leaves the others as they are in Pangolin. A rule is *total* if it fits every request, as `path /*`
+does.
 """
 
 from collections.abc import Iterable, Mapping
@@ -14,7 +18,7 @@ from typing import Any
 from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, LOCKS, Access, AccessRule
 
-# In place of a `AccessLevel`, where something that pic could not read may let anyone in.
+# In place of an `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
 # Together these refuse every request. `deny path /*` misses a path of a hundred segments.
 DENY_EVERY_ADDRESS = frozenset(AccessRule(DENY, "cidr", it) for it in ("0.0.0.0/0", "::/0"))
@@ -164,12 +168,15 @@ class AccessPolicy:
         return part not in self.remembered and part not in self.unknown
 
     def failing(self, reasons: Mapping[Part, str]) -> "AccessPolicy":
-        """Return the same with some parts as unknown."""
+        """Return a copy in which some parts are unknown, each with why pic failed to read it."""
         remembered = self.remembered.difference(reasons)
         return replace(self, unknown={**self.unknown, **reasons}, remembered=remembered)
 
     def taking(self, other: "AccessPolicy", parts: Iterable[Part]) -> "AccessPolicy":
-        """Return the same with some parts as another policy has, manages and knows them."""
+        """Return a copy that takes some parts from `other`.
+
+        Each part brings along its value, and whether it is managed, unknown or remembered.
+        """
         taken = frozenset(parts)
         values: dict[str, Any] = {part.value: getattr(other, part) for part in taken}
         unknown = {part: why for part, why in self.unknown.items() if part not in taken}
@@ -179,18 +186,25 @@ class AccessPolicy:
         return replace(self, **values, managed=managed, unknown=unknown, remembered=remembered)
 
     def setting(self, part: Part, value: object) -> "AccessPolicy":
-        """Return the same with a part that pic sets to a value."""
+        """Return a copy in which a part has a value, and is managed by pic."""
         values: dict[str, Any] = {part.value: value}
         return self.taking(AccessPolicy(**values, managed=frozenset({part})), [part])
 
     def filled_from(self, found: "AccessPolicy") -> "AccessPolicy":
-        """Return what is in force once this is written to a resource that has `found`."""
+        """Return the policy in force after pic writes this one to a resource that has `found`.
+
+        The managed parts come from this policy, and all others from `found`.
+        """
         if found is OPEN:
             return self
         return replace(found, managed=_NO_PARTS).taking(self, self.managed)
 
     def into(self, access: Access) -> Access:
-        """Return access as code that sets the optional parts which this policy manages."""
+        """Return a copy of `access` with the rules, members, whitelist and locks of this policy.
+
+        The locks are the password, the PIN and the basic login. A part that this policy does not
+        manage becomes None.
+        """
         values: dict[str, Any] = {}
         for part in OPTIONAL:
             if part in self.managed:
@@ -208,7 +222,10 @@ _NO_PARTS: frozenset[Part] = frozenset()
 
 @lru_cache(maxsize=1024)  # most hosts share a few values, and a run asks several times for each
 def declared(access: Access, *, sso: bool, blocked: bool, enabled: bool = True) -> AccessPolicy:
-    """Return the policy that a declaration sets. It manages the switches and what is named."""
+    """Return the policy that a declaration sets.
+
+    The policy manages the `SWITCHES`, and each optional part that is not None in `access`.
+    """
     return AccessPolicy(
         enabled=enabled,
         blocked=blocked,
@@ -231,7 +248,11 @@ def is_bypassed(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
 
 
 def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
-    """Return the rules up to the one after which no request is left."""
+    """Return the rules that a request can reach.
+
+    The first rule that fits decides. So the list ends at a total rule, or once all addresses of
+    both IP versions are denied.
+    """
     unseen_denials = set(DENY_EVERY_ADDRESS)
     for count, rule in enumerate(rules, start=1):
         unseen_denials.discard(rule)
@@ -279,6 +300,10 @@ def is_evadable(policy: AccessPolicy) -> bool:
 
 
 def _level_by_login_and_rules(policy: AccessPolicy) -> AccessLevel:
+    """Return the level of a host that is served on the internet, and needs no certificate.
+
+    An `allow` rule lets visitors skip the login, so one that fits everyone makes the host public.
+    """
     rules = reached(policy.rules)
     if not policy.has_login:
         return AccessLevel.RULES_ONLY if _is_allow_list(rules) else AccessLevel.PUBLIC
@@ -297,7 +322,11 @@ def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
 
 
 def _is_vast(rules: Iterable[AccessRule]) -> bool:
-    """Say whether the ranges of rules name an eighth of an IP version, or cannot be read."""
+    """Say whether the address ranges of some rules are too large to keep strangers out.
+
+    That is so if together they name an eighth of an IP version or more, as `0.0.0.0/1` does, or if
+    a range cannot be read.
+    """
     ranges = (it.value for it in rules if it.match == "cidr")
     try:
         share_of_addresses = sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges)

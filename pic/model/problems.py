@@ -94,7 +94,7 @@ class HostProblem:
         return _STATES[self.readiness]
 
     def cured_by(self, remedy: Remedy) -> "HostProblem":
-        """Return the same problem with a remedy."""
+        """Return a copy that advises a remedy, both as text and as a value for code."""
         return replace(self, advice=wording.sentence(remedy), remedy=remedy)
 
     @property

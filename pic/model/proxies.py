@@ -32,10 +32,12 @@ CERTIFICATE = "requires a client certificate"
 
 
 def coarse_ranges(written: Iterable[str]) -> tuple[str, ...]:
-    """Return the well-known blocks that stand for the ranges of an address list.
+    """Return the well-known blocks that stand for the ranges of a proxy's address allow list.
 
-    They say whether a list can admit the tunnel, and keep its addresses out of a snapshot file.
-    The result stands for itself. It is empty if an entry is no address.
+    `10.42.0.0/16` becomes `10.0.0.0/8`, and a range outside the usual networks of pods becomes
+    `ELSEWHERE`. The blocks still say whether the list can admit the pod of Pangolin's tunnel, and
+    keep the real addresses out of a snapshot file. A second call on the result changes nothing. The
+    result is empty if an entry is no address.
     """
     try:
         networks = [ip_network(it.strip(), strict=False) for it in written]

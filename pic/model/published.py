@@ -2,6 +2,10 @@
 
 `pic.targets.pangolin_api.client` reads it over the Integration API, and
 `pic.targets.pangolin_api.live` makes live resources of it.
+
+*The list* is Pangolin's list of all resources, which leaves out paths and much of the protection.
+For those, pic asks a `Question` about one resource, and gets a `HostReading`. *Ours* are the
+resources that this stack has made. A *target* is Pangolin's word for a backend.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -250,12 +254,13 @@ class HostReading:
     failure: str = ""
 
     def answers(self, question: Question) -> bool:
-        """Say whether it has all that a question asks for."""
+        """Say whether this reading has all that a question asks for, so pic need not read again."""
         asked = self.question
         if asked.level < question.level or asked.row != question.row:
             return False
         if question.level >= DetailLevel.SETTINGS and asked.managed != question.managed:
             return False
+        # A reading that failed in other parts still answers for the block and the rules.
         if self.problem and self.policy and question.level is DetailLevel.RULES:
             return self.policy.is_read(Part.BLOCKED) and self.policy.is_read(Part.RULES)
         return not self.problem
@@ -270,7 +275,7 @@ class Published:
         resources: All that have a host, ours or not.
         readings: What was read of single resources, by their id.
         members: Who can be named; None if no Ingress names anyone, so that it was not read.
-        word: What this Pangolin calls a resource in paths.
+        word: What this version of Pangolin calls a resource in the URL paths of its API.
         deep_read: When a deployment last read all of ours on their own; empty if unknown.
         due: Whether it is time to read all of ours on their own.
         private_asked: Whether pic has asked for the list of private resources too.
@@ -316,7 +321,10 @@ class Published:
         return reading.detail if reading else None
 
     def site_named(self, text: str) -> tuple[Site, ...]:
-        """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""
+        """Return the sites whose niceId is `text`, or else those whose name is.
+
+        Several sites can have one name, and the text is then ambiguous.
+        """
         by_nice_id = tuple(site for site in self.sites if site.nice_id == text)
         return by_nice_id or tuple(site for site in self.sites if site.name == text)
 

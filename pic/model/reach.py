@@ -46,7 +46,10 @@ def gained(before: Collection[PathRoute], after: Collection[PathRoute]) -> list[
 
 
 def _sample_paths(routes: Iterable[PathRoute]) -> set[str]:
-    """Return some paths so that the routes treat every other path like one of them."""
+    """Return a few paths that stand for all: the routes treat any other like one of these.
+
+    For a route of `/api`, they are `/`, `/api` and `/api/`, each also with an arbitrary ending.
+    """
     paths = {"/"}
     for route in routes:
         stem = route.match.path.rstrip("/")
@@ -65,7 +68,11 @@ def _may_get(route: PathRoute, path: str, routes: Iterable[PathRoute]) -> bool:
 def _had_same_backend(
     route: PathRoute, path: str, before: Collection[PathRoute], after: Collection[PathRoute]
 ) -> bool:
-    """Say whether each request that a route gets for a path surely had the same backend before."""
+    """Say whether each request that a new route gets for a path surely had that backend before.
+
+    That is so if an old route with the same backend surely matched the request, and lost it to no
+    old route with another backend.
+    """
     # An expression that would now take a request from the route does not match that request.
     ruled_out = [it.match for it in after if _beats(it, route) and not it.match.conditional]
     # The old routes that may have sent such a request to another backend.
@@ -118,7 +125,11 @@ def _bounds(match: PathMatch) -> tuple[bytes, bytes]:
 
 
 def _surely_matches(route: PathRoute, path: str, known: PathRoute) -> bool:
-    """Say whether a route matches every request for a path that the route `known` matches."""
+    """Say whether `route` matches every request for a path that the route `known` matches.
+
+    pic does not evaluate regular expressions. So an expression is only sure to match if `known` has
+    the very same one.
+    """
     if route.match.conditional:
         return False
     if route.match.kind is MatchKind.EXPRESSION:
@@ -136,5 +147,6 @@ def _beats(one: PathRoute, other: PathRoute) -> bool:
 
 
 def _specificity(match: PathMatch) -> tuple[bool, int]:
+    """Return the rank of a match among routes without priority: exact first, then longest."""
     path = match.path.rstrip("/") if match.kind is MatchKind.ELEMENTS else match.path
     return match.kind is MatchKind.EXACT, len(path)

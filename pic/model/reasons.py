@@ -58,6 +58,7 @@ def _normal(name: str, cause: str, remedy: wording.Text) -> tuple[str, Level, Ad
 
 
 def _set_stack_id() -> str:
+    """Return the advice on how to give a stack its id. The component has no `pic init`."""
     if wording.is_component():
         return f"Set {wording.setting('stackId')}."
     return (
@@ -67,6 +68,7 @@ def _set_stack_id() -> str:
 
 
 def _delete_orphan() -> str:
+    """Return the advice on how to delete an object of pic that Pulumi's state lacks."""
     if wording.is_component():
         return "Delete the object with kubectl."
     return f"{wording.sentence(Deploy())}, which deletes the object. pulumi up does not."

@@ -3,6 +3,9 @@
 Rules count in their order, before the login. So it matters which rules come and go, and which of
 two kept ones comes first. Where it is unclear whether any visitor profits, a change counts as
 opening: an acknowledgement is cheaper than an open host.
+
+`allow` lets a visitor in, `deny` refuses, and `pass` sends the visitor on to the login. A *kept*
+rule is in both lists. A *digest* is the hash with which a user approves a change.
 """
 
 from collections.abc import Iterator, Sequence
@@ -50,23 +53,29 @@ def _removed(old: Rules, new: Rules) -> Iterator[str]:
 
 
 def _leading_allows(rules: Rules) -> Rules:
-    """Return the rules whose visitors all get in, since no stricter rule comes before them."""
+    """Return the `allow` rules at the top. No stricter rule precedes, so their visitors get in."""
     return tuple(takewhile(lambda rule: rule.action == ALLOW, rules))
 
 
 def _successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
-    """Return the `pass` that replaces an `allow`, which opens nothing in its place, or the rule."""
+    """Return the `pass` rule that replaces an old `allow` in the new list; else the old rule.
+
+    `pass path /api` in place of `allow path /api` only adds a login, and so opens nothing.
+    """
     stricter = rule.behind_login
     is_replaced = rule not in new and stricter in new and stricter not in old
     return stricter if is_replaced else rule
 
 
 def _adding_opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
-    # To pass on to the login is only then more than before, if another rule would refuse.
+    """Say whether a new rule may let a visitor get further, given the kept rules below it."""
+    # A new `pass` helps only a visitor whom a `deny` below it would have refused.
     return rule.action == ALLOW or (rule.action == PASS and _has(DENY, below))
 
 
 def _removing_opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+    """Say whether a rule's removal may let a visitor get further, given the kept rules below."""
+    # Without the `pass`, an `allow` below it lets its visitors skip the login.
     return rule.action == DENY or (rule.action == PASS and _has(ALLOW, below))
 
 
@@ -79,6 +88,7 @@ def _is_more_open(rule: AccessRule, other: AccessRule) -> bool:
 
 
 def _reordered(old: Rules, new: Rules) -> Iterator[str]:
+    """Yield a phrase for each kept rule that has moved ahead of a stricter kept rule."""
     kept = [(rule, old.index(rule)) for rule in new if rule in old]
     for (first, first_was_at), (second, second_was_at) in combinations(kept, 2):
         is_swapped = first_was_at > second_was_at

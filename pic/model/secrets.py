@@ -1,4 +1,8 @@
-"""Defines what pic knows of a Secret with a password, a PIN or a basic login: never its value."""
+"""Defines what pic knows of a Secret with a password, a PIN or a basic login: never its value.
+
+A *lock* is one of these three login methods. A *source* is an object that asks for hosts, such as
+an Ingress.
+"""
 
 from collections.abc import Mapping
 from dataclasses import field
@@ -60,7 +64,7 @@ class Stamp(NamedTuple):
 
     @classmethod
     def of(cls, text: str) -> "Stamp":
-        """Return the stamp that `str` has written."""
+        """Parse a stamp as `str` writes it: `NAMESPACE/NAME`, and then uid and version if known."""
         secret, *uid_and_version = text.split(" ")
         namespace, _, name = secret.partition("/")
         return cls(namespace, name, *uid_and_version[:2])

@@ -1,4 +1,8 @@
-"""Turns planned values into JSON, for the Kubernetes API, `pic plan` and the register."""
+"""Turns planned values into JSON, for the Kubernetes API, `pic plan` and the register.
+
+The *register* is the set of ConfigMaps in which pic remembers each host. A *target* is Pangolin's
+word for a backend, and a *source* is an object that asks for hosts, such as an Ingress.
+"""
 
 import hashlib
 import json
@@ -73,7 +77,10 @@ def present(fields: Mapping[str, object]) -> Json:
 
 
 def referenced(owners: Sequence[Owner]) -> list[Owner]:
-    """Return the owners that get a reference: a Gateway must not take its hosts with it."""
+    """Return the owners that get an owner reference: all but Gateways.
+
+    With a reference, Kubernetes would delete the hosts of a Gateway together with it.
+    """
     return [owner for owner in owners if owner.kind != names.GATEWAY]
 
 
@@ -163,22 +170,22 @@ def order(target: Backend) -> Order:
     return -(target.priority or 0), target.path or "", target.match or "", target.ip, target.port
 
 
-# The list of Pangolin shows only the addresses of targets, and nothing of access as code. So pic
-# remembers a text that is the same only for the same of both, and reads a resource on its own where
-# the plan has another one.
+# Pangolin's list of resources shows only the addresses of targets, and nothing of `Access`. So the
+# register keeps a `spec_hash` of both for each host, and pic reads a resource on its own if the
+# plan has another hash.
 
 _LENGTH = 12  # hexadecimal digits
-# The first releases read no access back, and wrote no prefix. So each of their hosts is read once.
+# Release 0.1.0 read no access back, and wrote no prefix. So each of its hosts is read once.
 _PREFIX = "2-"
-# Is the form of no plan, so the host is read in every run.
+# No plan has this hash, so the host is read in every run.
 UNSETTLED = f"{_PREFIX}unsettled"
-# Follows the form of a host that someone has edited in Pangolin while pic could not repair it. That
-# is the form of no plan either, and it still says what pic has deployed.
+# Follows the hash of a host that someone has edited in Pangolin while pic could not repair it. No
+# plan has such a hash either, and it still says what pic has deployed.
 EDITED = "-edited"
 
 
 def spec_hash(spec: Spec) -> str:
-    """Return a text that is the same only for the same targets and the same access."""
+    """Return a hash of a spec's targets, in any order, and of the access that is in force."""
     content = list(map(target, sorted(spec.targets, key=order)))
     if stored_access := access.as_stored(spec.access.in_force):
         content.append(stored_access)
@@ -187,13 +194,20 @@ def spec_hash(spec: Spec) -> str:
 
 
 def deployed_hash(text: str) -> str:
-    """Return the hash of what pic has deployed, from an entry's `spec_hash`; else empty."""
+    """Return the hash of what pic has deployed, from the `spec_hash` that the register has.
+
+    The result is empty if the text has no such hash, as for `UNSETTLED` or release 0.1.0.
+    """
     text = text.removesuffix(EDITED)
     return text if re.fullmatch(f"{_PREFIX}[0-9a-f]{{{_LENGTH}}}", text) else ""
 
 
 def is_of_old_release(text: str) -> bool:
-    """Say whether a release wrote a hash and left Pangolin's own login on at a new host."""
+    """Say whether release 0.1.0 wrote a `spec_hash` of the register.
+
+    That release left Pangolin's default login on at a new host, so the host may have a login that
+    no Ingress ever asked for.
+    """
     return bool(text) and not text.startswith(_PREFIX)
 
 

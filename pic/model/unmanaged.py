@@ -1,7 +1,9 @@
 """Defines what the register keeps of protection that pic has not set, and its stored form. No I/O.
 
-A resource that is deleted takes such protection with it. Only this memory lets the guard hold the
-return of its host. Roles, users and share links only let visitors in, so they are not kept.
+The *register* is the set of ConfigMaps in which pic remembers each host. If someone adds a password
+in Pangolin's dashboard, and the resource is deleted later, that password is lost. Only this memory
+lets pic wait for an approval before the host returns without it. Roles, users and share links only
+let visitors in, so they are not kept. A *lock* is a password, a PIN or a basic login.
 """
 
 from collections.abc import Iterator
@@ -11,7 +13,8 @@ from pic.core.json_values import Raw, integer, sequence, text
 from pic.model.access import LOCKS, AccessRule, rule
 from pic.model.policy import OPEN, SECRETS, WORDS, AccessPolicy, Part
 
-# Longer lists count as unknown, so that nobody can fill the register from the dashboard.
+# A longer list of rules counts as unknown, and a longer whitelist is cut, so that nobody can fill
+# the register from the dashboard.
 MOST = 20
 UNREAD = "pic could not read or keep them. The API key needs List Resource Rules to read them"
 
@@ -26,7 +29,7 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     if found is OPEN:
         return OPEN
     unmanaged = {part for part in (Part.RULES, Part.EMAILS, *SECRETS) if part not in own.managed}
-    # An empty stamp says that someone else has set the password, the PIN or the basic login.
+    # An empty value says that the lock exists, and that pic has not set it from a Secret.
     locks: dict[str, Any] = {part.value: "" for part in found.locks if part in unmanaged}
     emails = None
     if Part.EMAILS in unmanaged and found.emails is not None:
@@ -88,7 +91,7 @@ def from_json(value: Raw) -> AccessPolicy:
     """Return the protection that a stored form names.
 
     Raises:
-        MalformedError: A list is none.
+        MalformedError: A value that should be a list is not one.
     """
     if not value:
         return OPEN

@@ -1,4 +1,4 @@
-"""Defines an object that speaks to pic, or routes hosts, and is no source of pic. No I/O."""
+"""Defines an object that has annotations of pic or routes hosts, but is not planned. No I/O."""
 
 from dataclasses import field
 

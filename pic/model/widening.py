@@ -1,4 +1,10 @@
-"""Says whether a change of a policy lets anyone else in, and what is left of it without that.
+"""Says whether a change of a policy lets in anyone new, and what remains of it without that.
+
+A *policy* is everything that decides who gets into a host, in *parts* such as the block, the rules
+and the roles. A *widening* is a change that may let in someone new. pic *holds* such a change: it
+waits until a user approves its *digest*, a hash of the change. The *locks* of a policy are its
+password, PIN and basic login. The *stamp* of a lock names the Secret that pic has set it from, and
+is empty if someone else has set the lock.
 
 No other code decides whether a change opens a host. No I/O.
 """
@@ -11,7 +17,7 @@ from pic.model import rule_lists
 from pic.model.access import LOCKS
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 
-# Digests are made of tokens, so no token may ever change.
+# Values of `Widening.token`. Digests are made of such tokens, so no token may ever change.
 LOGIN = "login"
 BLOCK = "access block"
 SSO_ADDED = "sso added"
@@ -93,6 +99,7 @@ def _makes_public_host_private(before: AccessPolicy, wanted: AccessPolicy) -> bo
 
 
 def _lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+    """Yield each protection of the whole host that ends, such as its block or its last login."""
     if before.has_login and not after.has_login:
         yield Widening(Part.SSO, LOGIN)
     if before.blocked and not after.blocked:
@@ -108,9 +115,9 @@ def _lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wide
 
 
 def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
-    """Yield each way in that joins a login: any one of them lets a visitor in."""
+    """Yield each new way to pass an existing login. Any one method lets a visitor in."""
     if not before.has_login:
-        return  # whoever passes a login passed before
+        return  # Whoever passes the new login also got in without one.
     for lock, stamp in after.locks.items():
         if lock not in before.locks:
             yield Widening(lock, f"{LOCKS[lock]} added", way_in=LOCKS[lock])
@@ -123,6 +130,7 @@ def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widenin
 
 
 def _added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+    """Yield each new role, user and whitelisted address, and any growth of links or clients."""
     for part, noun in _LIST_NOUNS.items():
         admitted_before = _admitted(before, part)
         for value in _admitted(after, part):
@@ -134,13 +142,16 @@ def _added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wideni
 
 
 def _admitted(policy: AccessPolicy, part: Part) -> list[str]:
-    """Return the roles, users or addresses by which visitors pass the login."""
+    """Return the roles, users or addresses by which visitors pass the login.
+
+    Roles and users count only while `sso` is on. The whitelist is a login method of its own.
+    """
     is_in_force = policy.sso or part is Part.EMAILS
     return sorted(getattr(policy, part) or ()) if is_in_force else []
 
 
 def _is_among(value: str, admitted: Collection[str]) -> bool:
-    """Say whether a role, a user or an address is among some; `*@` stands for a whole domain."""
+    """Say whether a role, user or address is admitted; `*@example.com` admits a whole domain."""
     if value in admitted:
         return True
     _, at_sign, domain = value.rpartition("@")
@@ -148,6 +159,10 @@ def _is_among(value: str, admitted: Collection[str]) -> bool:
 
 
 def _opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+    """Yield each change of the rules that may let a visitor get further.
+
+    To replace rules that pic could not read is a widening, since they may have refused anyone.
+    """
     why_unread = before.unread(Part.RULES)
     if why_unread and not after.unread(Part.RULES):
         yield Widening(Part.RULES, "unread rules removed", remark=why_unread)
@@ -174,9 +189,10 @@ def restrict(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
 
 
 def _can_be_private(policy: AccessPolicy) -> bool:
-    """Say whether `sso`, with its roles and users, is the only way in that a policy controls.
+    """Say whether a policy has `sso`, and no other login method, rule or protection.
 
-    A private host supports nothing else, so a host that needs more has to stay on the internet.
+    A private host, which only Pangolin's VPN clients reach, admits by roles and users alone. A host
+    that needs anything else has to stay on the internet.
     """
     has_other_login = policy.emails is not None or policy.locks
     has_other_protection = policy.rules or policy.certificate or policy.shared
@@ -184,7 +200,11 @@ def _can_be_private(policy: AccessPolicy) -> bool:
 
 
 def _common_login(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
-    """Return the login that only those pass who pass both; the old one if no method is left."""
+    """Return a policy whose login admits only visitors who pass both the old and the new login.
+
+    If the roles change from Devs and Ops to Ops and Sales, only Ops remains. If the two logins have
+    no method in common, the result is `before`, so that the host keeps a login.
+    """
     widened_parts = {it.part for it in _added_logins(before, wanted)}
     kept = wanted.taking(before, widened_parts.intersection((Part.SSO, *SECRETS)))
     for part in widened_parts.intersection(_LIST_NOUNS):
