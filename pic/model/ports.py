@@ -51,5 +51,6 @@ class HostOrPort:
             """A host, or the name of a port."""
 
     def __post_init__(self) -> None:
-        # A plan makes many values for each host, so these skip the call.
-        self.port = Port.named(self.host) if ":" in self.host else None
+        # A plan makes many values for each host, so a name without a colon skips the call.
+        port = Port.named(self.host) if ":" in self.host else None
+        object.__setattr__(self, "port", port)

@@ -1,10 +1,13 @@
-"""A frozen class behaves as a frozen dataclass does, and mypy rejects an assignment."""
+"""A frozen class behaves as a frozen dataclass does."""
 
-from dataclasses import field, replace
+import copy
+import pickle
+from dataclasses import FrozenInstanceError, field, replace
 
 import pytest
 
 from pic.core.frozen import frozen
+from pic.model.policy import OPEN
 
 
 @frozen
@@ -37,13 +40,27 @@ def test_a_hidden_field_is_not_printed_and_a_method_of_the_class_stays() -> None
     assert repr([Guest("a", "x"), Nothing()]) == "[Guest(user='a', note='', days=0), nothing]"
 
 
-def test_a_value_takes_no_other_attribute() -> None:
-    login = Login("a")
-    # `make lint` fails on a needless ignore, so this line proves that mypy rejects it.
-    login.user = "b"  # type: ignore[misc]
+@pytest.mark.parametrize("name", ["user", "days", "other"])
+def test_no_attribute_can_be_set_or_deleted(name) -> None:
+    guest = Guest("a")
 
-    with pytest.raises(AttributeError):
-        login.other = 1  # type: ignore[attr-defined]
+    with pytest.raises(FrozenInstanceError, match=f"{name}, because Guest is frozen"):
+        setattr(guest, name, "b")
+    with pytest.raises(FrozenInstanceError):
+        delattr(guest, name)
+    assert guest == Guest("a")
+
+
+def test_the_policy_that_all_public_hosts_share_cannot_be_changed() -> None:
+    with pytest.raises(FrozenInstanceError):
+        OPEN.sso = True
+
+
+@pytest.mark.parametrize("value", [Guest("a", "x", days=2), Nothing()])
+def test_a_value_can_be_copied_and_pickled(value) -> None:
+    unpickled = pickle.loads(pickle.dumps(value))  # noqa: S301 - the test's own bytes
+
+    assert [copy.copy(value), copy.deepcopy(value), unpickled] == [value] * 3
 
 
 def test_the_first_value_takes_its_arguments_as_a_dataclass_does() -> None:
@@ -56,7 +73,7 @@ def test_the_first_value_takes_its_arguments_as_a_dataclass_does() -> None:
         url: str = field(init=False)
 
         def __post_init__(self) -> None:
-            self.url = f"{self.host}:{self.port}"  # type: ignore[misc]
+            object.__setattr__(self, "url", f"{self.host}:{self.port}")
 
     first, second = Route("a"), Route("b", ["/"], port=81)
 
