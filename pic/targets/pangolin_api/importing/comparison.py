@@ -1,7 +1,11 @@
 """Says what a plan that takes over a resource would change for its visitors. No I/O.
 
-It asks the functions that the guard asks, but in both directions: a host must neither open nor
-close by its move. Then it compares each target with the one that pic would write.
+To take over, or move, a resource means that pic begins to manage one that was made in Pangolin's
+dashboard. A proposal has the annotations for that. A target is a backend of the resource.
+
+A deployment holds a change, which then waits for approval, if the change opens a host. This module
+makes the same checks in both directions, because a move must neither open nor close a host. It also
+compares each target with the one that pic would write.
 """
 
 from collections import defaultdict
@@ -34,7 +38,7 @@ class _Change(NamedTuple):
 
 
 class Trial:
-    """A plan with some proposals in it.
+    """The plan for the cluster as it would be with the proposals, against which each is checked.
 
     `cluster_sites` has the ids of the sites that resolve the cluster's names.
     """
@@ -52,15 +56,16 @@ class Trial:
                 self._warnings[host].append(notice.message)
 
     def proved(self, entry: Entry, proposal: ProposedMove, asked: Resource | None) -> Entry:
-        """Return the entry of a resource with its proposal, and with what the move would change.
+        """Return the report's entry for a resource, with its proposal and what the move changes.
 
-        `asked` is the host as its sources ask for it, before the guard has judged it.
+        `asked` is the host as its Ingresses ask for it, before any of its changes is held.
 
         Raises:
             CannotMoveError: The plan would hold or refuse the host, or change its access or reach.
         """
         host = proposal.host
-        # A stack reaches a proxy at one port, and a hold would name only the routes behind it.
+        # A stack reaches a proxy at one port only. Check the port before the hold, whose reason
+        # would name only the routes behind the proxy.
         if asked and asked.spec.targets:
             ports = {it.port for it in asked.spec.targets}
             if ports.isdisjoint(it.port for it in self._live_hosts[host].spec.targets):
@@ -70,6 +75,7 @@ class Trial:
         live = self._live_hosts[host]
         planned = self._planned.get(host)
         warnings = self._warnings[host]
+        # `offered` says that the live resource is one that pic may take over.
         if not (live.offered and planned):
             raise CannotMoveError(
                 live.refusal or ". ".join(warnings) or "pic would not take it over"
@@ -121,6 +127,7 @@ class Trial:
         return old, [replace(it, site=site) for site, it in placed]
 
     def _routes(self, targets: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
+        """Return which paths the targets send to which backends, however an address is spelt."""
         return reached.of_targets(
             targets, self._snapshot, self._cluster_sites, planned.port, by_scheme=True
         )
@@ -143,6 +150,7 @@ class Trial:
 
     def _successor(self, target: Backend, new: Sequence[Backend], planned: Resource) -> Backend:
         """Return the planned target with the same site, scheme, backend and path."""
+        # Both sides get the same priority, so that a difference in priority does not count.
         for candidate in new:
             after = self._routes([replace(candidate, priority=1)], planned)
             before = reached.as_meant(self._routes([replace(target, priority=1)], planned), after)
@@ -153,7 +161,10 @@ class Trial:
         )
 
     def _check_health(self, target: Backend, successor: Backend, live: LiveResource) -> None:
-        """Raise a `CannotMoveError` if a health check would lose a part that it may need."""
+        """Raise a `CannotMoveError` if a health check would lose a part that it may need.
+
+        A vital part is one that no annotation can express, and without which the check may fail.
+        """
         detail = self._published.detail(live.pangolin_id)
         key = (target.ip, target.port, target.path)
         vital_parts = detail.vital_checks.get(key) if detail else None
@@ -177,7 +188,7 @@ def _option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
     set_to_host = []
     for option, value in planned.spec.access.pass_through.items():
         before = live.spec.access.pass_through.get(option)
-        # Behind a proxy, pic fixes the name that visitors send anyway.
+        # Behind a proxy, pic sets such a field to the host, which visitors send anyway.
         if not before and value == planned.host:
             set_to_host.append(option.title)
         elif (before or value) and before != value:
@@ -187,6 +198,11 @@ def _option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
 
 
 def _access_differences(before: AccessPolicy, planned: Resource) -> Iterator[str]:
+    """Yield the only tolerated change of access: a disabled host becomes a blocked one.
+
+    Raises:
+        CannotMoveError: The plan would let in more visitors, or fewer.
+    """
     after = planned.spec.policy.filled_from(before)
     if not before.enabled:
         before = replace(before, enabled=True, blocked=True)

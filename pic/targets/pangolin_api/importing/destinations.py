@@ -1,4 +1,8 @@
-"""Finds the Services and routes of the cluster to which a resource's targets lead. No I/O."""
+"""Finds the Services and routes of the cluster to which a resource's targets lead. No I/O.
+
+A target is a backend in Pangolin: an address and a port at a site, which is the far end of a
+tunnel. An address can mean a Service only at a site that resolves the cluster's names.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -72,7 +76,7 @@ class Destinations:
         self._vouched_sites = self.sites - known
 
     def of(self, row: PublicResource) -> Destination:
-        """Return the destination of a resource."""
+        """Return where the requests for a resource go, through a proxy if there is one."""
         detail = self._published.detail(row.id)
         targets = [replace(it, site=site) for site, it in sites.in_force((detail or row).targets)]
         # pic gives each site of a host the same targets, so all of them must resolve a name.
@@ -83,6 +87,7 @@ class Destinations:
             if endpoint and target.ip not in outside_addresses:
                 endpoints[target.ip, target.port] = endpoint
         lines = [self._report_line(it, endpoints.get((it.ip, it.port))) for it in targets]
+        # The Services that answer in the end; None for a backend that does not name a Service.
         final_services = [
             None if it.ip in outside_addresses else cluster_addresses.named_service(it.ip)
             for it in targets
@@ -121,11 +126,13 @@ class Destinations:
         )
 
     def _is_gone(self, key: Key) -> bool:
+        """Say whether a Service is known to be missing: pic reads its namespace and finds none."""
         namespace, _ = key
         is_read = not self._settings.namespaces or namespace in self._settings.namespaces
         return is_read and key not in self._services
 
     def _report_line(self, target: Backend, endpoint: ServiceAndPort | None) -> str:
+        """Return a line such as `/api → Service shop/web:80 at site home`."""
         backend = target.ip
         if endpoint:
             backend = f"Service {endpoint.service.namespace}/{endpoint.service.name}"
@@ -134,7 +141,10 @@ class Destinations:
         return f"{target.path or ''} → {backend}{port} at site {site}".strip()
 
     def _as_planned(self, target: Backend, endpoint: ServiceAndPort | None) -> Backend:
-        """Return a target with the address that pic would give it, by which it knows a proxy."""
+        """Return a target with its Service's full name as the address; empty without a Service.
+
+        pic recognises a proxy by that form of the address.
+        """
         if endpoint is None:
             return replace(target, ip="")
         service = endpoint.service

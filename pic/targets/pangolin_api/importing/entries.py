@@ -1,4 +1,8 @@
-"""Says who gets into a resource, what is wrong with it, and whether pic may touch it. No I/O."""
+"""Says who gets into a resource, what is wrong with it, and whether pic may touch it. No I/O.
+
+An entry is the report of `pic import` on one resource. A proposal has the annotations under which
+pic would take the resource over.
+"""
 
 from pic.core import wording
 from pic.model.access import PASS
@@ -15,7 +19,7 @@ from pic.targets.pangolin_api.live import MARK
 
 
 def of(org: Organisation, row: PublicResource, destination: Destination) -> Entry:
-    """Return what is known of a resource before any proposal."""
+    """Return the entry of a resource, with all that is known before any proposal."""
     live = org.live(row)
     return Entry(
         host=row.host,
@@ -23,7 +27,8 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         id=row.id.number,
         nice_id=row.nice_id,
         private=row.private,
-        # Nothing is pic's, so marking what others have set would mark everything.
+        # The live policy is passed as pic's own. Otherwise every method would be marked as one that
+        # was set outside pic.
         access=AccessMethods(live, live.policy).as_json(),
         leads_to=destination.lines,
         flaws=_flaws(live.policy, destination),
@@ -34,6 +39,7 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
 
 
 def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
+    """Return the flaws of a resource: rules that bypass its login, or missing Services."""
     flaws = []
     if _lets_everyone_skip(policy):
         # A `pass` before the rule for everyone still sends some requests to the login.
@@ -63,7 +69,7 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
         raise CannotMoveError("delete it in the dashboard, or create its Service again")
     if settings.capabilities.objects or not settings.capabilities.hosts:
         raise CannotMoveError(f"{wording.setting('targets')} needs pangolin-api, and no operator")
-    # pic never changes share links, so a proof does not rest on them.
+    # pic never changes share links, so unread ones do not prevent a move.
     unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]
     unread += [org.unread.get("sites", ""), org.unread.get("base domains", ""), live.access.why]
     if reasons := [why for why in unread if why]:

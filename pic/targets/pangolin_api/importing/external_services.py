@@ -1,4 +1,8 @@
-"""Names the ExternalName Services through which addresses move as they are. No I/O."""
+"""Names the ExternalName Services that `pic import` proposes. No I/O.
+
+An Ingress can lead only to a Service. So a backend at another address, such as `192.168.1.5`, needs
+an ExternalName Service that has this address.
+"""
 
 import re
 from collections.abc import Iterable
@@ -26,7 +30,11 @@ class ExternalServices:
         self._addresses = {(it.namespace, it.name): it.external_name for it in services}
 
     def name(self, namespace: str, subject: str, address: str) -> Ref:
-        """Return the Service for an address. `subject` is that address, or a public port."""
+        """Choose and reserve the name of the Service for an address, such as `pangolin-nas-lan`.
+
+        The name is made from `subject`, which is that address, or a public port such as `tcp:5432`.
+        If another Service has the name, a number is appended.
+        """
         stem = re.sub("[^a-z0-9]+", "-", f"pangolin-{subject}")[:_LONGEST_NAME].rstrip("-")
         candidates = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
         name = next(it for it in candidates if self._is_usable(namespace, it, address))

@@ -1,4 +1,8 @@
-"""Writes the annotations of proposals into the cluster's objects and into manifests. No I/O."""
+"""Writes the annotations of proposals into the cluster's objects and into manifests. No I/O.
+
+A proposal of `pic import` lists the edits under which pic would take over a resource of Pangolin.
+An edit adds annotations to one object, or creates the object.
+"""
 
 import json
 from collections.abc import Iterable
@@ -58,7 +62,7 @@ class Objects:
         return False
 
     def _is_new(self, edit: Edit) -> bool:
-        """Say whether the cluster lacks an edit. A user may have made it by hand, or in git."""
+        """Say whether an edit is still to be made. A user may have made the edit already."""
         existing = _annotations(self._bodies.get(edit.about))
         creates_object = edit.spec is not None
         return creates_object or not edit.annotations.items() <= existing.items()

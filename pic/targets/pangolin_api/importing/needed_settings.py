@@ -1,4 +1,8 @@
-"""Says which settings a stack needs for some proposals, and allows nothing beyond them. No I/O."""
+"""Says which settings a stack needs for some proposals, and allows nothing beyond them. No I/O.
+
+A proposal of `pic import` lists what pic needs in order to take over one resource of Pangolin. A
+policy, such as `pic:hostPolicy`, lists for each namespace what the namespace may expose.
+"""
 
 import json
 from collections import Counter
@@ -19,8 +23,8 @@ def of(
 
     Args:
         proposals: The proposals.
-        settings: What the stack has.
-        exposed: The hosts that it has already, which a first `pic:hostPolicy` must allow too.
+        settings: The current settings of the stack.
+        exposed: The stack's current hosts, which a first `pic:hostPolicy` must allow too.
     """
     values = _proxy_settings(proposals, settings)
     # Pairs of a namespace and the host or port that it would expose.
@@ -51,8 +55,10 @@ def of(
 
 
 def _proxy_settings(proposals: Collection[ProposedMove], settings: Settings) -> dict[str, object]:
+    """Return the settings that add the ingress controllers and Gateways of the proposals."""
     values: dict[str, object] = {}
-    # A proxy has one entry. Hosts that reach it at a rarer port then fail their proof.
+    # A proxy can have only one entry, so the most common one wins. A host that reaches the proxy at
+    # another port loses its proposal later, when the plan is checked.
     entries: dict[tuple[type, str], ControllerEntry | GatewayEntry] = {}
     for entry, _ in Counter(it.entry for it in proposals if it.entry).most_common():
         proxy_name = entry.class_name if isinstance(entry, ControllerEntry) else entry.gateway
@@ -66,6 +72,7 @@ def _proxy_settings(proposals: Collection[ProposedMove], settings: Settings) -> 
 
 
 def _as_json(entry: ControllerEntry | GatewayEntry) -> dict[str, object]:
+    """Return an entry as the setting spells it: `class` for `class_name`, and no empty field."""
     return {key.removesuffix("_name"): it for key, it in entry._asdict().items() if it}
 
 

@@ -21,7 +21,8 @@ from pic.targets.pangolin_api.needs import Needs
 Row = TypeVar("Row")
 # How many resources are read between two lines of progress.
 BATCH = 100
-# These come with the resource itself, so asking for them costs no request.
+# Asks for every option, such as the Host header. Options come with the resource itself, so they
+# cost no request.
 _ALL_OPTIONS = Access(pass_through=OptionValues(dict.fromkeys(OPTIONS, "")))
 
 
@@ -32,7 +33,7 @@ class Organisation:
     Attributes:
         published: Has a reading of each resource, and also the resources without a host.
         reader: Answers further questions from the answers that it has, as far as it can.
-        unread: Why Pangolin did not give a list, by the words for that list.
+        unread: Why Pangolin did not give a list, by the list's title, such as `sites`.
         hindrances: Why pic cannot take over a resource, wherever it leads.
     """
 
@@ -47,7 +48,7 @@ class Organisation:
 
     @property
     def listed(self) -> Published:
-        """What a deployment knows before it reads single resources."""
+        """The resources that have a host, without details, as a deployment first lists them."""
         rows = tuple(it for it in self.published.resources if it.host)
         return replace(self.published, resources=rows, readings={})
 
@@ -55,7 +56,7 @@ class Organisation:
 def read(
     settings: Settings, environment: Mapping[str, str], progress: Callable[[str], None]
 ) -> Organisation:
-    """Return the organisation of the settings. What the key may not read is noted, not empty.
+    """Read the settings' organisation. A list that Pangolin refuses is noted in `unread`.
 
     Raises:
         PangolinError: Pangolin does not answer, or does not list its public resources.
@@ -64,6 +65,7 @@ def read(
     unread: dict[str, str] = {}
 
     def list_or_note(title: str, read_list: Callable[[], tuple[Row, ...]]) -> tuple[Row, ...]:
+        """Return a list of Pangolin. If it is refused, note why in `unread` and return no rows."""
         try:
             return read_list()
         except (RejectedError, NoRouteError) as error:

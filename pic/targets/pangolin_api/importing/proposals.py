@@ -1,9 +1,12 @@
 """Proposes the annotations under which pic would keep a resource as it is. No I/O.
 
+The resource was made in Pangolin, and moves to pic when pic takes it over. A target is one of its
+backends, and a proxy is an ingress controller or a Gateway.
+
 A proposal is only a guess until a plan has confirmed it, so this module refuses only what it cannot
-write down. Requests keep their way: a host behind a proxy opts in there, and any other host gets a
-new Ingress. A target that is no Service of the cluster keeps its address, through a new Service of
-the type ExternalName.
+write down. Requests keep their way: a host behind a proxy opts in with the annotation `enabled` on
+an object of that proxy, and any other host gets a new Ingress. A target that is no Service of the
+cluster keeps its address, through a new Service of the type ExternalName.
 """
 
 import json
@@ -49,7 +52,7 @@ class Edit(NamedTuple):
     """Annotations for one object.
 
     Attributes:
-        spec: That of a new object; None for an object that exists.
+        spec: The spec of a new object; None for an object that exists.
         hosts: The hosts that an existing object names.
     """
 
@@ -77,7 +80,11 @@ class ProposedMove:
     cluster_sites: Sequence[str] = ()
 
     def check_shared(self, edits: Mapping[str, Sequence[Edit]]) -> None:
-        """Raise a `CannotMoveError` unless all hosts of its objects have the same `edits` there."""
+        """Raise a `CannotMoveError` if an edited object has a host that lacks the same edit.
+
+        Annotations apply to all hosts of an Ingress, so all of those hosts must move together.
+        `edits` has the edits of every proposal, by host.
+        """
         for edit in self.edits:
             if others := [it for it in edit.hosts if edit not in edits.get(it, ())]:
                 raise CannotMoveError(
@@ -120,7 +127,8 @@ def propose(
     has_own_tunnel = any(it.tunnel for it in settings.controllers) or any(
         it.tunnel for it in settings.gateways
     )
-    # An address means something only at its site, whatever the stack's default will be.
+    # A plain address means something only at its site. So its tunnel is named, whatever the stack's
+    # default will be.
     keeps_address = not all(map(destination.endpoint, targets))
     if keeps_address or has_own_tunnel or tunnel.name != settings.default_tunnel:
         values["tunnel-name"] = _listed(tunnel.sites)
@@ -135,7 +143,7 @@ def propose(
 
 
 def _check_cluster_domain(destination: Destination, settings: Settings) -> None:
-    """Raise a `CannotMoveError` if pic would end a Service's name in another domain."""
+    """Raise a `CannotMoveError` if a target's domain after `.svc.` is not `pic:clusterDomain`."""
     for address, _ in destination.endpoints:
         domain = address.lower().partition(".svc.")[2]
         if domain and domain != settings.cluster_domain:
@@ -152,7 +160,11 @@ def _propose_direct(
     settings: Settings,
     external: ExternalServices,
 ) -> ProposedMove:
-    """Return the proposal for a port, or for a host whose backends are no proxy."""
+    """Return the proposal for a port, or for a host whose backends are no proxy.
+
+    A port gets an annotation on its Service, and a host gets new Ingresses. A target that is no
+    Service gets an ExternalName Service first.
+    """
     namespace = _namespace(destination, settings, external)
     service_targets: list[_ServiceTarget] = []
     new_services: dict[Ref, Edit] = {}
@@ -170,6 +182,7 @@ def _propose_direct(
             about, annotations={}, spec={"type": "ExternalName", "externalName": address}
         )
         service_targets.append(_ServiceTarget(target, Service(namespace, about.name), target.port))
+        # `pic:addressPolicy` must allow an IP address, and a name unless all names are allowed.
         if addresses.is_ipv4(address) or not settings.allow_external_name:
             check_port = target.health.port if target.health else None
             ports = (target.port, check_port)
@@ -226,7 +239,7 @@ def _host_annotations(live: LiveResource) -> Values:
         "sso-roles": _listed(policy.roles) if policy.sso else None,
         "sso-users": _listed(policy.users) if policy.sso else None,
         "whitelist-emails": _listed(policy.emails or ()),
-        # pic enables what it has, so a block keeps a disabled host closed.
+        # pic enables each host that it manages, so a disabled host needs a block to stay closed.
         "block-access": policy.blocked or not policy.enabled,
     }
     # In an annotation, a rule that lets everyone in would look intended.
@@ -234,7 +247,7 @@ def _host_annotations(live: LiveResource) -> Values:
         values["rules"] = "".join(f"- {_item(str(it))}\n" for it in policy.rules)
     options = live.spec.access.pass_through
     values |= {it.annotation: value for it, value in options.items()}
-    # The annotation would turn on the login, and it takes only a name.
+    # `sso-provider` would turn on the login, and cannot name a provider by its id.
     if not policy.sso or options.provider.startswith(BY_ID):
         values["sso-provider"] = None
     return values
@@ -243,7 +256,12 @@ def _host_annotations(live: LiveResource) -> Values:
 def _propose_behind_proxy(
     live: LiveResource, destination: Destination, values: Values, settings: Settings
 ) -> ProposedMove:
-    """Return the proposal for a host whose backend is a proxy."""
+    """Return the proposal for a host whose backend is a proxy, such as Traefik.
+
+    Behind a Gateway, the annotations go onto the host's routes. Behind an ingress controller, they
+    go onto the host's Ingress, or else onto a new one. The proposal also has the entry for
+    `pic:gateways` or `pic:controllers`, if the settings lack the proxy.
+    """
     host = live.host
     proxy_service = _proxy_service(destination)
     scheme = SCHEMES.get(live.spec.targets[0].method)
@@ -333,6 +351,7 @@ def _new_ingresses(
 
 
 def _annotations(values: Values) -> dict[str, str]:
+    """Return values as annotations with their full keys. Empty and false values are left out."""
     return {PREFIX + key: "true" if it is True else str(it) for key, it in values.items() if it}
 
 

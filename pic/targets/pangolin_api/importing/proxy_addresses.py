@@ -1,8 +1,9 @@
 """Recognises the addresses of the cluster's ingress controllers and Gateways. No I/O.
 
 pic checks the routes and filters behind a proxy only if a host leads to the proxy's Service. As a
-plain address, a proxy would serve whatever route names the host, with no check. So a target that
-may be a proxy never moves as it is. In doubt, an address counts as a proxy's.
+plain address, a proxy would serve whatever route names the host, with no check. So `pic import`
+proposes nothing for a target (a backend in Pangolin) whose plain address may be a proxy's. In
+doubt, an address counts as a proxy's.
 """
 
 import shlex
@@ -58,7 +59,7 @@ class WaysToProxies:
                 raise CannotMoveError(self._refusal(target, proxy, destination))
 
     def _resolved(self, address: str) -> str:
-        """Return where an address leads if it names an ExternalName Service; else the same."""
+        """Return the `externalName` of the Service that an address names, or else the address."""
         labels = address.split(".")
         key = cluster_addresses.named_service(address)
         if len(labels) == 2:
@@ -86,7 +87,11 @@ class WaysToProxies:
         return address in spellings and any(port in (it.port, it.target) for it in service.ports)
 
     def _is_of_unknown_proxy(self, address: str, port: int) -> bool:
-        """Say whether a status has an address, or a route serves it as a name in the LAN."""
+        """Say whether port 80 or 443 of an address may be a proxy whose Service pic does not know.
+
+        That is so if the status of an Ingress or a Gateway has the address, or if a route of a
+        proxy has the address as its host, such as `wiki.lan`.
+        """
         if port not in _WEB_PORTS:
             return False
         if address in self._status_addresses:
@@ -94,7 +99,7 @@ class WaysToProxies:
         return any(it.host == address for it in self._routes.at(address))
 
     def _refusal(self, target: Backend, proxy: Key | None, destination: Destination) -> str:
-        """Return the reason for a target, with the step that would let its host move."""
+        """Return why a target that may be a proxy is refused, and what the user can do next."""
         whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
         reason = (
             f"{target.ip}:{target.port} may be {whose}, and pic checks a proxy's routes only for a"

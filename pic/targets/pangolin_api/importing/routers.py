@@ -1,5 +1,8 @@
 """Says how the router that Pangolin builds for a planned target differs from the old one. No I/O.
 
+For each target, which is a backend with its path, Pangolin gives Traefik a router: a rule that
+matches requests, and perhaps a middleware that rewrites their path.
+
 Two targets are equal if Pangolin gives its proxy the same rule and the same middleware for them,
 however their fields spell that.
 """
@@ -70,8 +73,8 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
 
 
 def _describe_new_rule(rule: _Rule, new: Backend) -> str:
-    """Return the words for a rule that pic writes in another way."""
-    # The proxy compares with the decoded path. pic's spelling would wake a dead route.
+    """Return a sentence on how the rule of `new` differs from the old `rule`."""
+    # Traefik matches the decoded path, so a rule with `%20` is dead. pic's spelling would match.
     if "%" in rule.path:
         raise CannotMoveError(f"its path {rule.path} matches nothing now, and would match then")
     if rule.match == MatchType.PREFIX and reached.match_of(new).kind is MatchKind.ELEMENTS:
@@ -80,6 +83,7 @@ def _describe_new_rule(rule: _Rule, new: Backend) -> str:
 
 
 def _rule(target: Backend) -> _Rule:
+    """Return the rule that Pangolin builds for a target."""
     if not (target.path and target.match):
         return _Rule(MatchType.PREFIX, "/")
     if target.match == MatchType.REGEX:
@@ -116,7 +120,10 @@ def _sample_paths(rule: _Rule) -> list[str]:
 
 
 def _rewritten(middleware: _Middleware, path: str) -> str:
-    """Return the path at which a backend gets a request. The pattern is none of a user's."""
+    """Return the path at which the backend gets a request for `path`.
+
+    The pattern is never a user's regular expression, so Python's `re` can stand in for Traefik's.
+    """
     if middleware.strips:
         rest = path.removeprefix(middleware.pattern)
         if rest:

@@ -15,7 +15,7 @@ _EXPRESSION = "ImplementationSpecific"
 
 
 def of(target: Backend, service: Service, settings: Settings) -> Values:
-    """Return the annotations that apply only to the paths of their own Ingress."""
+    """Return the annotations for one target (a backend): scheme, rewrite and health check."""
     _, path_type = path_of(target)
     return {
         "backend-scheme": _scheme(target, service, settings),
@@ -26,11 +26,12 @@ def of(target: Backend, service: Service, settings: Settings) -> Values:
 
 
 def path_of(target: Backend) -> tuple[str, str]:
-    """Return the path of an Ingress for a target, and its type. It always begins with a slash."""
+    """Return the `path` and `pathType` of an Ingress for a target. The path begins with `/`."""
     if not (target.path and target.match):
         return "/", "Prefix"
     if target.match == MatchType.REGEX:
-        # pic anchors an expression at the start, and takes `/` alone for the whole host.
+        # pic anchors an expression at the start, so `^/api` is written as `/api`. But `/` alone
+        # would mean the whole host. Any other expression gets a prefix that stops the anchoring.
         if target.path.startswith("^/") and target.path != "^/" and target.path[2] != "^":
             return target.path.removeprefix("^"), _EXPRESSION
         return paths.FREE_EXPRESSION + target.path, _EXPRESSION
@@ -44,7 +45,10 @@ def path_of(target: Backend) -> tuple[str, str]:
 
 
 def _scheme(target: Backend, service: Service, settings: Settings) -> Scheme | None:
-    """Return the value of `backend-scheme`; None if the stack's default serves."""
+    """Return the value of `backend-scheme`; None if the stack's default is right.
+
+    A Service with an `appProtocol` could override the default, so its scheme is always named.
+    """
     if target.method != settings.backend_scheme or any(it.app_protocol for it in service.ports):
         return SCHEMES.get(target.method)
     return None
@@ -71,7 +75,7 @@ def _rewrite_annotations(target: Backend, path_type: str) -> Values:
 def _health_check_annotations(target: Backend) -> Values:
     """Return the annotations for the health check of a target."""
     check = target.health
-    # pic leaves a check alone that it cannot describe, which has no path.
+    # A check that annotations cannot describe comes without a path, and pic leaves it alone.
     if not (check and check.path):
         return {}
     is_tcp = check.mode == "tcp"

@@ -1,7 +1,7 @@
-"""Writes access as code as properties of a resource of the engine, and reads them. No I/O.
+"""Converts a host's rules, members, headers and options to Pulumi properties, and back. No I/O.
 
-A property that is absent leaves what Pangolin has. One that the last deployment set, and that is
-absent now, ends it.
+An absent property leaves the value that Pangolin has, so that the dashboard can manage that value.
+But if the last deployment set the property, its absence clears the value.
 """
 
 import re
@@ -23,8 +23,8 @@ LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
 NAMES = (*LISTS, *(option.field for option in OPTIONS))
 RULE_TYPE = "pangolin:index:Rule"
 ACTIONS = ("ACCEPT", "DROP", "PASS")
-# A held host may have to keep a rule of a kind that pic does not know. The client checks the name
-# against those that the server has.
+# A host whose change waits for approval may have to keep a rule of a kind that pic does not know.
+# The client checks the name against those that the server has.
 _MATCH = re.compile(r"[A-Z][A-Z0-9_]*")
 _TEXT = {"type": "string"}
 _FLAG = {"type": "boolean"}
@@ -69,7 +69,7 @@ class Parts(TypedDict):
 
 
 def encode(wanted: Wanted) -> dict[str, Any]:
-    """Return the properties; one that is None is absent."""
+    """Return the properties of this module. None stands for a property that is absent."""
     lists = {
         ROLES: wanted.roles,
         USERS: wanted.users,
@@ -89,7 +89,7 @@ def _encode_rule(rule: PangolinRule) -> Raw:
 
 
 def decode(properties: Raw) -> Parts:
-    """Return what properties ask for.
+    """Return the fields of `Wanted` that the properties set. An absent list becomes None.
 
     Raises:
         MalformedError: A property has the wrong type.
@@ -122,6 +122,7 @@ def _header_lines(values: Sequence[object] | None) -> tuple[str, ...] | None:
 
 
 def _decode_rules(values: Sequence[object]) -> tuple[PangolinRule, ...]:
+    """Return the rules of a list. The position of a rule, from 1, is its priority."""
     rules = []
     for priority, value in enumerate(values, start=1):
         row = mapping(value, "a rule")
@@ -143,14 +144,18 @@ def _role_id(value: object) -> int:
 
 
 def problems(name: str, value: object) -> Iterator[str]:
-    """Yield what is wrong with a property that is a list; raises as `decode` does."""
+    """Yield what is wrong with one of the `LISTS`. Only rules are checked beyond their type.
+
+    Raises:
+        MalformedError: The property has the wrong type.
+    """
     for rule in decode({name: value})["rules"] or ():
         if rule.action not in ACTIONS or not _MATCH.fullmatch(rule.match) or not rule.value:
             yield f"{rule.action} {rule.match} {rule.value} is no rule"
 
 
 def normal(properties: Raw) -> dict[str, object]:
-    """Return the properties in a form in which equal ones are equal; empty is absent."""
+    """Return the properties as the state stores them: sets sorted, and empty values left out."""
     parts = decode(properties)
     values: dict[str, object] = {
         RULES: [{**_encode_rule(it), "value": it.planned.value} for it in parts["rules"] or ()],
@@ -165,7 +170,10 @@ def normal(properties: Raw) -> dict[str, object]:
 
 
 def ending(before: Raw, properties: Raw) -> dict[str, object]:
-    """Return properties in which what only the last deployment set is empty.
+    """Return `properties` with an empty value for each property that is no longer declared.
+
+    For example, if the last deployment set `emails` and this one does not, the result has `emails:
+    []`, which clears the whitelist. An absent property would leave the whitelist as it is.
 
     Args:
         before: What the engine stores of the last deployment.
@@ -179,7 +187,10 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
 
 
 def of_live(live: Live, asked: Raw) -> dict[str, object]:
-    """Return the properties that a live resource has, of those that are asked for."""
+    """Return the live value of each property that `asked` sets.
+
+    pic does not manage the other properties, so a change of those in the dashboard is no drift.
+    """
     parts = decode(asked)
     fields = live.fields
     emails = live.emails if live.flag(WHITELIST) else ()

@@ -1,4 +1,7 @@
-"""Writes backends as the property `targets` of the engine's resource, and reads them. No I/O."""
+"""Converts the backends of a host to the Pulumi property `targets`, and back. No I/O.
+
+A target is Pangolin's word for a backend. The state is Pulumi's record of the last deployment.
+"""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -83,6 +86,7 @@ def _encode_health(check: HealthCheck) -> Raw:
 
 
 def _decode_health(value: object) -> HealthCheck | None:
+    """Return the health check of a target; None if pic leaves the live check as it is."""
     if value is None:
         return None
     row = mapping(value, "a health check")
@@ -102,6 +106,7 @@ def normal(properties: Raw) -> list[dict[str, object]]:
 
 
 def _normal(backend: Backend) -> dict[str, object]:
+    """Return one backend as the state stores it, without required properties that are empty."""
     encoded = encode(backend)
     row = {name: it for name, it in encoded.items() if it or name not in _REQUIRED}
     # The priority comes last, and the default one is left out.
@@ -111,13 +116,18 @@ def _normal(backend: Backend) -> dict[str, object]:
 
 
 def ending(before: Raw, properties: Raw) -> Raw:
-    """Return properties whose health checks remove a status that only the last deployment set."""
+    """Return `properties`, changed to clear an expected HTTP status that is no longer declared.
+
+    A health check without a status leaves the status that Pangolin has. So if the last deployment
+    (`before`) set a status on any check, each check without one gets the status 0, which clears it.
+    """
     if not any(backend.health and backend.health.status for backend in decode(before)):
         return properties
     return {**properties, TARGETS: [encode(_with_explicit_status(it)) for it in decode(properties)]}
 
 
 def _with_explicit_status(backend: Backend) -> Backend:
+    """Return a backend whose health check, if it has one, says 0 in place of no status."""
     check = backend.health
     if not check:
         return backend
@@ -125,7 +135,11 @@ def _with_explicit_status(backend: Backend) -> Backend:
 
 
 def of_live(live: Live, state: Raw) -> list[dict[str, object]]:
-    """Return the backends of a live resource, with the health checks that the state has set."""
+    """Return the backends of a live resource as properties.
+
+    A backend gets its live health check only if the state has a check for that backend. pic does
+    not manage the other checks, so they must not show as drift.
+    """
     managed_checks = {
         _identity(backend): backend.health for backend in decode(state) if backend.health
     }
@@ -139,6 +153,7 @@ def of_live(live: Live, state: Raw) -> list[dict[str, object]]:
 
 
 def _identity(backend: Backend) -> tuple[object, ...]:
+    """Return the fields by which a live backend is matched with one in the state."""
     return backend.site, backend.ip, backend.port, backend.method, backend.path, backend.match
 
 

@@ -1,6 +1,6 @@
-"""Writes what should be in Pangolin as the properties of a resource of the engine, and reads them.
+"""Converts a `Wanted`, a resource as it should be in Pangolin, to Pulumi properties and back.
 
-A property that is absent leaves a field of Pangolin as it is. No I/O.
+The module does no I/O. `access_inputs`, `backend_inputs` and `locks` convert their own parts.
 """
 
 from pic.core.json_values import Raw, text
@@ -30,7 +30,7 @@ def encode(wanted: Wanted) -> dict[str, object]:
         PRIVATE: wanted.private or None,
     }
     properties = {name: value for name, value in fields.items() if value is not None}
-    # What is lost on the way could be a restriction.
+    # A setting that the properties lose could be one that protects the host.
     if decode(properties) != wanted:
         raise ValueError(f"pic cannot pass all settings of {wanted.host} to the Pulumi engine")
     return properties

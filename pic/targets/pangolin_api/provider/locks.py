@@ -1,7 +1,12 @@
-"""Keeps in the state which version of a Secret each lock has, and under which id. No I/O.
+"""Records in Pulumi's state which version of a Secret each lock of a host was written from.
 
-Pangolin shows of a lock only its id, which each write changes. So a stamp holds for as long as the
-id does. One in doubt names just the Secret: the lock stays pic's, and the next update writes it.
+A lock is a password, a PIN or a basic login. Its stamp names a Secret with its uid and version. An
+empty stamp asks for the removal of the lock. The module does no I/O.
+
+Pangolin never shows the value of a lock, only an id that changes with each write. So the state
+stores that id too, and a stamp is proven for as long as Pangolin shows the same id. Otherwise the
+lock is in doubt, and its stamp is cut down to the Secret's name: pic still manages the lock, and
+the next update writes it again.
 """
 
 from collections.abc import Iterator, Mapping
@@ -12,14 +17,15 @@ from pic.model.plan import LOCK_IDS
 from pic.model.secrets import Stamp
 
 STAMPS = "locks"
+# The id that Pangolin has given each lock, by the name of the lock.
 Ids = Mapping[str, int]
 
 
 def stamps(properties: Raw) -> dict[str, str]:
-    """Return the stamp of each lock; an empty one removes it.
+    """Return the stamp of each lock in the properties of a resource.
 
     Raises:
-        MalformedError: They are no map.
+        MalformedError: The property `locks` is no map.
     """
     return {lock: text(it) for lock, it in sorted(mapping(properties.get(STAMPS), STAMPS).items())}
 
@@ -36,7 +42,7 @@ def _stored_ids(state: Raw) -> dict[str, int | None]:
 
 
 def renewed(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
-    """Return the locks of which nothing proves that they have the value that is asked for."""
+    """Return the declared locks that must be written, because their stamp is not proven."""
     proven = stamps(refreshed(state, live))
     return frozenset(
         lock for lock, stamp in stamps(properties).items() if stamp and proven.get(lock) != stamp
@@ -44,7 +50,10 @@ def renewed(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
 
 
 def refreshed(state: Raw, live: Ids) -> dict[str, object]:
-    """Return what the state keeps of its locks, now that Pangolin has these."""
+    """Return the lock outputs of the state, checked against the ids that Pangolin has (`live`).
+
+    A lock that Pangolin no longer has is dropped. A lock whose id has changed is in doubt.
+    """
     stored_ids = _stored_ids(state)
     kept = {lock: stamp for lock, stamp in stamps(state).items() if stamp and lock in live}
     unchanged_ids = {lock: live[lock] for lock in kept if live[lock] == stored_ids.get(lock)}
@@ -52,18 +61,19 @@ def refreshed(state: Raw, live: Ids) -> dict[str, object]:
 
 
 def written(properties: Raw, live: Ids) -> dict[str, object]:
-    """Return what the state keeps of the locks of a resource that is as asked."""
+    """Return the lock outputs after a successful write. `live` has the ids after that write."""
     asked = stamps(properties)
     ids = {lock: live[lock] for lock in asked if asked[lock] and lock in live}
     return _outputs(asked, ids)
 
 
 def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
-    """Return what the state keeps after a failure.
+    """Return the lock outputs after a create or an update that has failed half-way.
 
     Args:
-        state: What it had before. What should have ended stays, so that the next run ends it.
-        properties: What was asked for.
+        state: The outputs before the attempt. A lock keeps its old stamp unless it is in `new`, so
+            the next run still replaces or removes that lock.
+        properties: The inputs of the attempt.
         new: The locks that were seen to be written, which a second attempt need not write again.
     """
     before = stamps(state)
@@ -75,6 +85,7 @@ def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
 
 
 def _outputs(lock_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
+    """Return the outputs for stamps and ids. A lock without an id is stored as in doubt."""
     stored_stamps = {}
     for lock, stamp in lock_stamps.items():
         is_in_doubt = bool(stamp) and lock not in ids

@@ -1,4 +1,10 @@
-"""Creates, reads, updates and deletes one resource for the engine, and words its state."""
+"""Creates, reads, updates and deletes one resource of Pangolin, and returns its Pulumi outputs.
+
+`properties` are the inputs that the program declares, and `state` has the outputs that Pulumi
+stored last. A lock is a password, a PIN or a basic login, and its stamp names the version of the
+Secret that has its value. A marker is the niceId that pic gives a resource, which names the stack.
+The guard is the step of planning that makes a risky change wait for approval.
+"""
 
 import contextlib
 import time
@@ -38,14 +44,15 @@ from pic.targets.pangolin_api.client.model import (
 from pic.targets.pangolin_api.client.removing import Removals
 from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks, resource
 
-# Returns the value of a lock and a stamp.
+# Takes the name of a lock and its stamp, and returns the value from the Secret.
 ReadSecret = Callable[[str, str], LockValue]
 
 
 class SharedClient:
-    """The only client of the process, from the first call that needs it.
+    """The only client of the process. The first call that needs the client connects it.
 
-    A connection that failed is not tried again: each of many calls would wait as long.
+    A failed connection is not tried again, because each of many calls would wait for the same
+    timeout.
     """
 
     def __init__(self, connect: Callable[[], Client]) -> None:
@@ -64,12 +71,13 @@ class SharedClient:
 
     @property
     def removals(self) -> Removals:
-        """What removes resources for all calls together."""
+        """The one `Removals` object, which all concurrent deletions share."""
         client = self.client
         return self._memo.once("removals", lambda: Removals(client))
 
 
 def _no_secrets(lock: str, stamp: str) -> LockValue:
+    """Fail in place of reading a Secret. This is the reader while `pic:readSecrets` is off."""
     raise invalid(
         f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but"
         f" {wording.setting('readSecrets')} is off. Set it to true"
@@ -82,7 +90,11 @@ def read(client: Client, number: ResourceId, asked: Wanted | None = None) -> Liv
 
 
 def as_listed(link: SharedClient, number: ResourceId) -> Raw | None:
-    """Return what the list shows of a public resource of pic, as the state of an unfinished one."""
+    """Return a state for a resource that pic cannot read, from its row in Pangolin's list.
+
+    The state is an unfinished one, which causes an update. The result is None unless the resource
+    is public, is listed, and has a marker.
+    """
     row = link.client.catalogue.row(number) if number.public else None
     if row is None or not naming.is_marker(row.nice_id):
         return None
@@ -98,7 +110,8 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
     """
     wanted = inputs.decode(properties)
     client = link.client
-    # Nothing is made for a host whose Secret does not serve. What a killed run left is in doubt.
+    # Read the Secrets first, so that an unusable one fails before anything is created. All locks
+    # are written, because the values that a killed run may have left are unknown.
     values = {lock: link.read_secret(lock, it) for lock, it in wanted.locks.items() if it}
     wanted = replace(wanted, renewed=frozenset(values), credentials=lambda lock, _: values[lock])
     if wanted.private or properties.get(WAS_PRIVATE):
@@ -113,7 +126,14 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
 
 
 def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:
-    """Delete what the host has of the other visibility, whether or not the state has it."""
+    """Delete the public resource of a host that becomes private, or the other way round.
+
+    The resource is looked up in Pangolin, so it is found even if the state lacks it.
+
+    Raises:
+        ConflictError: The host would stay public through a resource that is not this stack's.
+        PangolinError: The old resource could not be deleted.
+    """
     reader = link.client.reader
     if not wanted.private:
         for row in private.resources(reader):
@@ -137,10 +157,10 @@ def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:
 
 
 def _disable(link: SharedClient, number: ResourceId, host: str) -> str:
-    """Take a public resource off the internet, and say how that went."""
+    """Try to disable a public resource, and return a sentence that tells the user the result."""
     reader = link.client.reader
     with contextlib.suppress(PangolinError):
-        # An update would erase what the resource has beside a shared policy.
+        # With a shared policy, an update would erase the resource's own access settings.
         if reader.resource(number).policy is None:
             body = {ENABLED: False, "name": naming.suspended(host)}
             reader.request("POST", reader.path(number), "updateResource", body)
@@ -155,21 +175,26 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     """Change a resource, and return its outputs.
 
     Raises:
-        PartialError: Perhaps some of it has changed.
+        PartialError: The update failed, and a part of it may be written.
     """
     if state.get(UNCLAIMED) and resource.OBJECT not in properties:
-        # These are the inputs of its import. No plan has asked for it, so it stays that of others.
+        # The resource was only imported, and these inputs come from that import and not from a
+        # plan, which would set `OBJECT`. So the resource is not pic's to change.
         return state
+    # An absent value leaves Pangolin's. So `wanted` has an empty value for each setting or lock
+    # that only the last deployment declared, while `declared` has the inputs as they are.
     with_removals = backend_inputs.ending(state, access_inputs.ending(state, properties))
     wanted = inputs.decode(with_removals)
     client = link.client
     removed_locks = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
     wanted = replace(wanted, locks={**removed_locks, **wanted.locks}, credentials=link.read_secret)
     declared = inputs.decode(properties)
-    # The id of each lock that has to be written, before that; None if it is missing.
+    # The id that each lock to be written had before the write; None for a new lock. A write changes
+    # the id, so after a failure these ids show which locks were written.
     old_lock_ids: dict[str, int | None] = {}
 
     def send(live: Live) -> lag.Lag:
+        """Write the change, and return for how long the proxy may still use the old settings."""
         _check_is_same_resource(number, live.host, live.nice_id, state)
         if wanted.private:
             private_writing.update(client.reader, live, wanted)
@@ -215,11 +240,14 @@ def _locks_to_write(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> 
 
 
 def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> Wanted:
-    """Leave a block that neither the plan nor the state has, since the guard has not judged it.
+    """Return `wanted`, but keep a live block that neither the plan nor the state knows of.
 
-    The engine also updates hosts that planning has not read, for example to forget a health check
-    that is off. An unfinished update may have set the block itself. It leaves a state without
-    targets, or after a kill a mark in the name of the resource.
+    Someone may have blocked the host in the dashboard, and the guard has not judged the end of that
+    block. This can happen because Pulumi also updates hosts that planning has not read, for example
+    to forget a health check that is off.
+
+    A block is not kept after an unfinished update, which may have set the block itself. Such an
+    update leaves a state without targets or, if it was killed, a special name on the resource.
     """
     is_marked = live.fields.get("name") == naming.changing(wanted.host)
     is_unfinished = is_marked or not state.get(backend_inputs.TARGETS)
@@ -229,15 +257,17 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
 
 
 def _can_write(wanted: Wanted, lock: str) -> bool:
+    """Say whether the value of a lock can be read from its Secret."""
     with contextlib.suppress(PangolinError):
         return bool(wanted.credentials and wanted.credentials(lock, wanted.locks[lock]))
     return False
 
 
 def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
-    """Leave the protection that only the state says is pic's, if its end would open the host.
+    """Return `wanted` without those removals of rules or logins that would let in new visitors.
 
-    The guard has judged the declaration, and has counted on all else to stay.
+    The guard has judged only `declared`, and has assumed that all undeclared protection stays.
+    `wanted` also removes what an earlier deployment declared, such as a password.
     """
     in_force = live.in_force
     as_judged = declared.declared.filled_from(in_force)
@@ -253,7 +283,11 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
 def _read_and_send(
     client: Client, number: ResourceId, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
 ) -> lag.Lag:
-    """Send a change of the resource as it is now."""
+    """Read the resource, and pass it to `send`. If Pangolin refuses the read, only protect it.
+
+    Raises:
+        GoneError: The resource no longer exists.
+    """
     try:
         live = read(client, number, wanted)
     except RejectedError as error:
@@ -266,13 +300,17 @@ def _read_and_send(
 
 
 def _outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
+    """Return the outputs after a successful write, with the ids that the locks have now."""
     has_locks = any(locks.stamps(properties).values())
     ids = _lock_ids(client, number, text(properties.get(resource.HOST))) if has_locks else {}
     return {**resource.outputs(properties), **locks.written(properties, ids)}
 
 
 def _lock_ids(client: Client, number: ResourceId, host: str) -> locks.Ids:
-    """Return the ids of the locks. Without an answer there are none, which leaves them in doubt."""
+    """Return the ids of a resource's locks, or none if Pangolin fails to list them.
+
+    The next update writes a lock again whose id the state lacks.
+    """
     with contextlib.suppress(PangolinError):
         return client.reader.locks(number, host)
     return {}
@@ -281,6 +319,7 @@ def _lock_ids(client: Client, number: ResourceId, host: str) -> locks.Ids:
 def _partial_error(
     error: UnfinishedError, properties: Raw, before: Raw, written: locks.Ids
 ) -> PartialError:
+    """Return the error by which Pulumi stores a half-written resource for the next run."""
     state = resource.unfinished(properties, before, written)
     return PartialError(Partial(str(error.resource), wrapped(state)), error)
 
@@ -288,7 +327,12 @@ def _partial_error(
 def _protect_unreadable(
     client: Client, number: ResourceId, state: Raw, wanted: Wanted, why: PangolinError
 ) -> lag.Lag:
-    """Fail the update of a resource that only the list shows, but send its block and its login."""
+    """Protect a resource that pic could not read in full, and fail its update for `why`.
+
+    A private resource is switched off if `wanted` asks for that. A public one is built from its row
+    in Pangolin's list and marked as unread, so the client sends its block and its login, and then
+    fails.
+    """
     if number.private:
         if found := read(client, number):
             _check_is_same_resource(number, found.host, found.nice_id, state)
@@ -312,7 +356,10 @@ def _protect_unreadable(
 
 
 def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
-    """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
+    """Delete a resource, unless it is gone or does not belong to this stack.
+
+    In those cases the function returns without an error, so Pulumi only drops it from the state.
+    """
     client = link.client
     row = client.catalogue.row(number) if number.public else None
     if row:
@@ -320,7 +367,7 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
         port = row.port
         nice_id = row.nice_id
         is_killed_create = naming.is_unfinished(row)
-    # It may have come after the list.
+    # The resource is private, or may be newer than the list.
     elif live := read(client, number):
         host = live.host
         port = live.port
@@ -329,7 +376,8 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
     else:
         return
     _check_is_same_resource(number, host, nice_id, state)
-    # A take-over has not marked it yet, or someone has renamed it in order to keep it.
+    # Without a marker, pic has not finished taking the resource over, or someone has changed the
+    # niceId in order to keep the resource.
     if not naming.is_marker(nice_id) and not is_killed_create:
         return
     if resource.is_taken(nice_id, state):
@@ -341,6 +389,7 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
 
 
 def _check_is_same_resource(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
+    """Raise a `PangolinError` if the id belongs to another resource than the state describes."""
     if not resource.is_same(host, nice_id, state):
         raise invalid(
             f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"

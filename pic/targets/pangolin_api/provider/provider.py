@@ -2,6 +2,8 @@
 
 The provider reads the key from the environment when it needs its client, and stores it nowhere. A
 preview sends Pangolin only the reads of a refresh or an import.
+
+The engine is Pulumi's. A marker is the niceId that pic gives a resource, which names the stack.
 """
 
 import asyncio
@@ -26,10 +28,10 @@ from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClien
 
 # Connects to the organisation that the engine configured.
 Connect = Callable[[ApiServer], Client]
-# Leads to the Secrets in the cluster of a kubeconfig and a context.
+# Takes a kubeconfig and a context, and returns the function that reads Secrets in that cluster.
 OpenSecrets = Callable[[str, str], ReadSecret]
-# The client has four requests in flight. More calls wait there, and share their looks and their
-# pauses. The engine decides how many come at once.
+# The most threads. The client has four requests in flight. Further calls wait inside the client,
+# where they share reads and pauses. The engine decides how many calls come at once.
 _CALLS = 4096
 T = TypeVar("T")
 
@@ -68,19 +70,19 @@ class PangolinProvider(sdk.Provider):
         return sdk.ConfigureResponse(accept_secrets=True, supports_preview=True)
 
     async def check(self, request: sdk.CheckRequest) -> sdk.CheckResponse:
-        """Validate inputs; they stay as they are."""
+        """Validate the inputs of a resource, and return them unchanged with their problems."""
         given = plain(request.new_inputs)
         return values.checked(request.new_inputs, given, resource.problems(given))
 
     async def diff(self, request: sdk.DiffRequest) -> sdk.DiffResponse:
-        """Compare: another host or visibility is a replacement, and all else an update."""
+        """Compare state and inputs. Another host or visibility replaces the resource."""
         old, new = plain(request.old_state), plain(request.new_inputs)
         # Pangolin allows one resource for a host, and a move back and forth must not leave two.
         differences = resource.differences(old, new)
         return values.diffed(differences, stable=resource.HOST, delete_first=True)
 
     async def create(self, request: sdk.CreateRequest) -> sdk.CreateResponse:
-        """Publish a host, or finish what a killed create of ours has left.
+        """Publish a host, or finish the resource that a killed create has left.
 
         Raises:
             PartialError: The host has a resource, which the next run finishes.
@@ -92,9 +94,9 @@ class PangolinProvider(sdk.Provider):
         return sdk.CreateResponse(str(number), wrapped(outputs))
 
     async def read(self, request: sdk.ReadRequest) -> sdk.ReadResponse:
-        """Return a resource as Pangolin has it; an empty id if it does not have it.
+        """Return a resource as Pangolin has it, or an empty id if the resource is gone.
 
-        The engine calls this for a refresh and for an import.
+        The engine calls this for a refresh, and with an empty state for an import.
         """
         number = resource.parse_id(request.resource_id)
         state = plain(request.properties)
@@ -108,23 +110,27 @@ class PangolinProvider(sdk.Provider):
             if not state:
                 row = await self._in_thread(lambda link: operations.as_listed(link, number))
                 if row:
-                    # Without its import, the host would not get the update that blocks it.
+                    # Import the resource from its row in Pangolin's list. Without an import, the
+                    # host could not get an update that blocks it.
                     return sdk.ReadResponse(request.resource_id, wrapped(row), wrapped(row))
             if not state or not (number.private or _concerns_one_resource(error)):
                 raise
-            # A refresh that fails ends the run for all hosts, also those that Pangolin shows.
+            # Keep the state, because a failed refresh would end the run for all other hosts too.
             return unchanged
         if live is None or not resource.is_same(live.host, live.nice_id, state):
             return sdk.ReadResponse("")
         if resource.is_taken(live.nice_id, state):
-            # With the other marker in the state, a destroy would delete the host of that stack.
+            # Another stack has taken the resource over. With that stack's marker in this state, a
+            # destroy would delete that stack's host.
             return unchanged
         if state and readback.unknown(live, asked):
-            # What is unread must not enter the state as absent. The update says what is wrong.
+            # Protection that pic could not read must not enter the state as absent. An unfinished
+            # state causes an update, which reports the problem.
             unfinished = resource.unfinished(given or state, before=state)
             return sdk.ReadResponse(request.resource_id, wrapped(unfinished), request.inputs)
         found = resource.live_outputs(live, known)
-        # No update undoes a shared policy, so the inputs go on saying what was declared.
+        # No update detaches a policy that Pangolin shares between resources, so the inputs of a
+        # resource with such a policy stay as they were declared.
         new_inputs = given if given and live.policy else resource.live_inputs(found, given)
         return sdk.ReadResponse(request.resource_id, wrapped(found), wrapped(new_inputs))
 
@@ -132,7 +138,7 @@ class PangolinProvider(sdk.Provider):
         """Change a resource in place, from what Pangolin has now.
 
         Raises:
-            PartialError: Perhaps some of it has changed, so the state must not say that none has.
+            PartialError: The update failed, and the state must show that a part may be written.
         """
         if request.preview:
             return sdk.UpdateResponse(request.news)
@@ -145,7 +151,7 @@ class PangolinProvider(sdk.Provider):
         return sdk.UpdateResponse(wrapped(outputs))
 
     async def delete(self, request: sdk.DeleteRequest) -> None:
-        """Unpublish a host, and look that it is gone; one that is gone is fine."""
+        """Delete the resource of a host. A resource that is already gone is no error."""
         number = resource.parse_id(request.resource_id)
         state = plain(request.properties)
         await self._in_thread(lambda link: operations.remove(link, number, state))
@@ -156,6 +162,11 @@ class PangolinProvider(sdk.Provider):
         await asyncio.to_thread(self._threads.shutdown)
 
     async def _in_thread(self, work: Callable[[SharedClient], T]) -> T:
+        """Run blocking work with the client in a thread, and return its result.
+
+        Raises:
+            PangolinError: The provider is not configured, or was cancelled before the work began.
+        """
         link = self._link
         if link is None:
             raise PangolinError(NOT_CONFIGURED)

@@ -1,6 +1,9 @@
-"""Defines the engine's resource of a public host: its id, its inputs and its differences. No I/O.
+"""Defines the Pulumi resource of a host: its schema, validation, outputs and diff. No I/O.
 
-Two forms of the same targets are equal: in another order, or with the default priority named.
+The engine is Pulumi's, and the state has the outputs that it stored last. A target is a backend.
+Two lists of targets are equal if they differ only in order, or in naming the default priority. A
+lock is a password, a PIN or a basic login. A marker is the niceId that pic gives a resource:
+`pic-<stack>-<stack id>-<hash of the host>`.
 """
 
 import re
@@ -83,7 +86,7 @@ SCHEMA = {
 
 
 def parse_id(identifier: str) -> ResourceId:
-    """Return the id that the engine has as text.
+    """Return the id of a resource from the engine's text. A private resource has a negative id.
 
     Raises:
         PangolinError: The id is invalid.
@@ -96,7 +99,7 @@ def parse_id(identifier: str) -> ResourceId:
 
 
 def problems(properties: Raw) -> Iterator[tuple[str, str]]:
-    """Yield each input that must not be sent, with what is wrong."""
+    """Yield the name of each invalid input, with what is wrong."""
     for name in sorted(properties.keys() - _FIELDS.keys()):
         yield name, "is not a property of a public host"
     is_port = Port.named(text(properties.get(HOST)))
@@ -144,15 +147,21 @@ def _host_problems(host: str) -> Iterator[str]:
 
 
 def _targets_problems(value: object) -> Iterator[str]:
+    """Yield what is wrong with the input `targets`: first the fields, then their meaning.
+
+    The second step finds targets that Pangolin would accept but route wrongly, such as one with an
+    IPv6 address, or with a backtick in its path.
+    """
     rows = [mapping(row, "a target") for row in sequence(value, TARGETS)]
     for row in rows:
         yield from _target_field_problems(row)
-    # What Pangolin would accept and serve otherwise.
+    # A health check of the wrong type is reported above, and would make `decode` raise.
     without_health_checks = [{**row, HEALTH: None} for row in rows]
     yield from steps.problems(inputs.decode({TARGETS: without_health_checks}))
 
 
 def _target_field_problems(row: Raw) -> Iterator[str]:
+    """Yield a message for each field of one target that is unknown, missing or invalid."""
     port = integer(row.get("port"))
     where = f"target {text(row.get('ip'))}:{'' if port is None else port}"
     for name in sorted(row.keys() - PROPERTIES.keys()):
@@ -169,12 +178,13 @@ def _target_field_problems(row: Raw) -> Iterator[str]:
 
 
 def _has_type(value: object, schema: Mapping[str, object]) -> bool:
+    """Say whether a value has the type that a schema names: text, flag, map or integer."""
     match schema.get("type"):
         case "string":
             return isinstance(value, str)
         case "boolean":
             return isinstance(value, bool)
-        case None:
+        case None:  # The schema is a `$ref` to an object type.
             return isinstance(value, Mapping)
         case _:
             return integer(value) is not None
@@ -184,10 +194,12 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     """Yield each property that differs, and whether it needs a new resource."""
     before = _normal(old)
     after = outputs(new)
-    # Only the run that makes a repair declares its count.
+    # `REPAIRS` is a counter that forces an update to undo drift. Only such a run declares the
+    # counter, so its absence is no difference.
     after.setdefault(REPAIRS, before.get(REPAIRS))
-    # An import finds a resource under the host that someone has given it. Its niceId is made of the
-    # host that it had. A new resource would lack the protection from the dashboard.
+    # If someone has changed the host in the dashboard, an import finds the resource under that
+    # host, while its niceId still has the hash of the declared one. An update moves the resource
+    # back. A replacement would lose the protection that was set in the dashboard.
     is_renamed = naming.is_for(text(before.get("niceId")), text(after.get(HOST)))
     for name in _FIELDS:
         if before.get(name) != after.get(name):
@@ -196,17 +208,18 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
 
 
 def outputs(properties: Raw) -> dict[str, object]:
-    """Return what the engine stores of a resource that is as asked: each target once."""
+    """Return the outputs after a successful write: the normalised inputs, each target once."""
     normal = _normal(properties)
     distinct = {repr(target): target for target in backend_inputs.normal(properties)}
     return {**normal, TARGETS: [*distinct.values()]}
 
 
 def unfinished(properties: Raw, before: Raw, written: locks.Ids | None = None) -> dict[str, object]:
-    """Return what the engine stores of one that is not yet as asked, so that the next run updates.
+    """Return outputs that make the next run update a resource that is not yet as declared.
 
-    It has no targets in the state, so it differs from whatever the next run declares. What should
-    have ended stays there, so that the next run ends it.
+    The outputs have no targets, so they differ from the targets that the next run declares. They
+    keep the access settings of `before` that are no longer declared, so that the next run still
+    clears those.
 
     Args:
         properties: What was asked for.
@@ -227,11 +240,13 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
         state: What the engine knows of it; empty for an import.
     """
     host = text(state.get(HOST)) or live.host
-    # The host says where the resource is; a base domain matters only if it results in another host.
+    # Another base domain is no drift while the host is the same, so the state's values stay. If the
+    # resource has moved to another host, they are left out, and that difference causes an update.
     is_moved = live.host != host
     domain: dict[str, object] = {}
     if not is_moved:
         domain = {name: state.get(name, live.fields.get(name)) for name in _DOMAIN_FIELDS}
+    # Pangolin does not have these properties, so they come from the state.
     notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
     overrides = {
         HOST: host,
@@ -242,6 +257,7 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
 
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
     found = _normal({**fields, **domain, **overrides, **access_inputs.of_live(live, state)})
+    # `UNCLAIMED` flags an imported resource that someone else made, until pic first updates it.
     is_only_imported = not state or state.get(UNCLAIMED)
     if is_only_imported and not naming.is_marker(text(found.get("niceId"))):
         found[UNCLAIMED] = True
@@ -282,7 +298,7 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
 
 
 def is_taken(nice_id: str, state: Raw) -> bool:
-    """Say whether another stack has given a resource its marker since the engine last wrote it."""
+    """Say whether another stack has taken a resource over: `nice_id` is that stack's marker."""
     known = text(state.get("niceId"))
     if not (naming.is_marker(known) and naming.is_marker(nice_id)):
         return False
@@ -291,6 +307,7 @@ def is_taken(nice_id: str, state: Raw) -> bool:
 
 
 def _normal(properties: Raw) -> dict[str, object]:
+    """Return the properties in the form that is stored and compared, with defaults filled in."""
     keys = HOST, "niceId", *_DOMAIN_FIELDS, OBJECT, UNREAD, REPAIRS
     texts = {name: text(properties.get(name)) for name in keys}
     normal: dict[str, object] = {
