@@ -1,5 +1,8 @@
 """Judges the desired state: holds single changes for an approval, or refuses the whole run.
 
+A *held* change is not deployed until a user approves its *digest*, a hash of exactly that change.
+The *register* is a set of ConfigMaps with one entry for each host and DNS record.
+
 Begin with `judge`, which has the steps in their order:
 
 - `subjects` puts together the register entry, the live form and the planned form of each host and

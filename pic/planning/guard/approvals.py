@@ -1,4 +1,11 @@
-"""Says which changes the digests of a run approve, and reports the digests that approve none."""
+"""Says which changes the digests of a run approve, and reports the digests that approve none.
+
+A *digest* is the hash of one change of a host or DNS record. pic holds a risky change back until a
+user puts its digest into the setting `pic:acknowledge`.
+
+If two namespaces ask for one host, the host stays with its owner, and pic *offers* the other one a
+digest that moves the host. Planning accepts such a digest before the guard runs.
+"""
 
 from collections.abc import Sequence
 
@@ -56,9 +63,10 @@ class Approvals:
         return approved
 
     def is_offered_move(self, change: GuardedChange) -> bool:
-        """Say whether a change is a move whose offer this run has the digest of.
+        """Say whether a change is a move that the user has approved with its offered digest.
 
-        A lock from another namespace's Secret needs an approval of its own.
+        That digest does not cover a password, PIN or basic authentication from another namespace's
+        Secret (`foreign_locks`). Such a change also has the verdict `MOVED`, but its own digest.
         """
         is_move = change.verdict is Verdict.MOVED and not change.foreign_locks
         return is_move and change.subject.id in self._approved_moves
@@ -92,8 +100,9 @@ class Approvals:
     ) -> list[GuardedChange]:
         """Return the changes that a digest in the format of pic's first release approves.
 
-        That release had one digest for a whole run, `earlier_digest`, which named the run's
-        removals, moves and widenings. The result is empty unless the user has given that digest.
+        That release, the one before 0.1.0, had one digest for a whole run, `earlier_digest`. It
+        named the run's removals, moves and widenings of access. pic still accepts it, so that an
+        approval survives an upgrade. The result is empty unless the user has given that digest.
         """
         if not self._unused:
             return []
@@ -105,8 +114,8 @@ class Approvals:
             Verdict.MOVED: {it.live.host for it in run.moved},
             Verdict.WEAKENED: {it.host for it in run.weakened},
         }
-        # A serial above 1 means that the entry has changed after that release, which had no
-        # register. So its digest cannot have covered the change.
+        # That release had no register. A serial above 1 means that the register entry has changed
+        # since the upgrade, so a digest from before the upgrade cannot have covered the change.
         unchanged = [it for it in changes if it.subject.entry.serial <= 1]
         approved = [
             it for it in unchanged if it.subject.id in subjects_by_verdict.get(it.verdict, ())
@@ -124,7 +133,7 @@ class Approvals:
         # A digest may belong to a change in a target that was not read.
         if not self._unused or self._request.snapshot.unread:
             return
-        # The digest of a whole run, in today's or the earlier format, lifts a refusal.
+        # The digest of a whole run, in today's format or that before 0.3.0, lifts a refusal.
         run = self._changes(judged)
         for digest in sorted(self._unused - {run.digest, run.earlier_digest}):
             message = (

@@ -1,10 +1,14 @@
-"""Makes the digest of a change that needs an approval.
+"""Makes the digest of a change: the hash with which a user approves exactly that change.
 
-A digest is a hash of the subject, the verdict, what the report shows, and the result: the
-namespace, the whole access, and the routes of a shared host. It also covers the serial of the
-subject's entry in the register. An approval raises that serial, so a digest works once. It covers
-nothing of another host. Apart from the loss that a held deletion names, it covers nothing that the
-review of a pull request cannot know.
+A digest covers the *subject* (the host or DNS record), the *verdict* (the kind of the change), what
+the report shows, and the result: the namespace, the whole access, and the routes of a shared host.
+It also covers the serial of the subject's entry in the *register*, the ConfigMaps in which pic
+remembers its hosts. An approval raises that serial, so a digest works once. It covers nothing of
+another host. Apart from the loss that a held deletion names, it covers nothing that the review of a
+pull request cannot know.
+
+A *warning* is about something that visitors can already reach at a host's proxy, such as Traefik.
+It has a digest too, whose approval only ends the warning.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -53,25 +57,32 @@ class Digests:
         once.
         """
         subject = change.subject
-        # A host that is still planned is replaced, so the digest covers what replaces it.
+        # `closes` marks a deletion during whose hold the host is blocked. If that host is still
+        # planned, a new resource replaces it, so the digest must cover the new resource.
         is_replaced = change.closes and subject.planned is not None
         if change.verdict in REMOVALS and not is_replaced:
             # A block may reach the host while its removal is held, so access does not count.
-            # A live host is identified by its uid, and any other subject by its `place`.
+            # A live host is identified by its uid, and a DNS record by its address (`place`).
             live = subject.live
             identity = live.uid if isinstance(live, LiveResource) else subject.place
             result: list[object] = [subject.namespace, identity]
         else:
             result = [change.difference, self._planned_values(subject)]
+        # A change with a `cause` is at a proxy. Its `tokens` name the routes or filters to approve.
         if change.cause:
             result.append(change.tokens)
+        # `loses` names what the deletion destroys and pic cannot make again, such as a share link.
         if change.loses:
             result.append(change.loses)
         entry = self._entry(subject)
         return self._hash(change, result, entry.serial, entry.since)
 
     def for_all(self, warnings: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
-        """Return the warnings of each cause that several hosts share, by one digest for all."""
+        """Return the groups of warnings that have the same cause, by the digest of each group.
+
+        If one filter of Traefik causes warnings for ten hosts, one digest approves all ten. A
+        warning that shares its cause with no other is left out.
+        """
         by_cause: dict[str, list[GuardedChange]] = {}
         for warning in warnings:
             by_cause.setdefault(warning.cause, []).append(warning)
@@ -79,11 +90,17 @@ class Digests:
         return {digest_of_all(map(self.of, group)): group for group in groups}
 
     def earlier(self, change: GuardedChange) -> tuple[str, str, str]:
-        """Return the digests that the releases 0.3, 0.2 and those before gave a change.
+        """Return the three digests that earlier releases gave a change, the newest format first.
 
-        They stay valid after an upgrade. They hash other words for the old and the new value:
-        `legacy_difference` in release 0.2, and `older_difference`, if there is one, before that.
-        Release 0.3 differs only for a change at a proxy. None of them, nor 0.4, covers a loss.
+        pic still accepts them, so that an approval survives an upgrade.
+
+        - 0.3.0 has today's format, but without the loss of a deletion. For a change at a proxy,
+          which has a `cause`, it hashes the words of 0.2.0 and no `tokens`. For any other change,
+          this is also the digest of 0.4.0.
+        - The second release of 0.2.0 hashes the old and the new value in its own words
+          (`legacy_difference`), and not the planned result.
+        - 0.1.0 and the first release of 0.2.0 do the same, but may have other words for a change
+          that widens access (`older_difference`).
         """
         entry = change.subject.entry
         difference_0_2 = change.legacy_difference
@@ -95,8 +112,13 @@ class Digests:
         return digest_0_3, digest_0_2, digest_0_1
 
     def earlier_warning(self, warning: GuardedChange) -> str:
-        """Return the digest that release 0.2 gave the warning about a shared host."""
-        # The new value of such a warning lists the routes that the host exposes at its proxy.
+        """Return the digest that the second release of 0.2.0 gave a warning about a shared host.
+
+        That digest hashes only the names of the exposed routes, and no serial. pic still accepts
+        it, so that an approval survives an upgrade.
+        """
+        # `legacy_difference` is the old and the new value in that release's words. The new value
+        # lists the routes that the host exposes at its proxy.
         exposed_routes = warning.legacy_difference[1].split(", ")
         return self._hash(warning, *exposed_routes)
 
@@ -114,8 +136,8 @@ class Digests:
         # Only an entry that was stored in a register has a start time, `since`.
         if subject.live or subject.entry.since:
             return subject.entry
-        # After its reservation has ended, a name counts as new. Its expired entry still supplies
-        # the serial, so that a used digest does not work again.
+        # A removed host or record reserves its name for a while. After that, the name counts as
+        # new. Its expired entry still supplies the serial, so a used digest does not work again.
         register = self.request.memory.register
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
@@ -123,7 +145,7 @@ class Digests:
         """Return the planned values that a digest covers; empty if the subject is not planned.
 
         For a DNS record, they are the first owner's namespace and the address. For a host, they are
-        its namespace, its whole policy, and the sources that it exposes.
+        its namespace, its whole access policy, and the names of all that share the host.
         """
         planned = subject.planned
         if planned is None:
@@ -136,7 +158,8 @@ class Digests:
     def _sharers(self, planned: Resource) -> list[str]:
         """Return the sorted names of the tenants, sources and proxy routes that share a host.
 
-        The sources count only if there are several. The list is empty for an ordinary host.
+        A tenant is a namespace that owns a host behind a Gateway. The sources (`owners`), such as
+        Ingresses, count only if there are several. The list is empty for an ordinary host.
         """
         sharers = set(planned.tenants)
         if len(planned.owners) > 1:

@@ -1,11 +1,15 @@
 """Keeps a change held once a limit has held it, by a mark in the subject's register entry.
 
-A limit counts the changes of one run. Without a mark, the approval of one change, or a few new
-hosts, would bring the others under the limit. A mark has the verdict and the setting of its limit,
-such as `weakened:5`, so that it ends when someone raises that setting.
+A *subject* is a host or a DNS record, and the *register* is the set of ConfigMaps in which pic
+remembers them. A *held* change is not deployed until a user approves it.
 
-The mark `INFERRED` is for a host or record that pic knows only by its marker in the target. Once
-pic has declared it, the register and the state have it, and would otherwise make that guess a fact.
+A limit counts the changes of one run. Without a mark, the approval of one change, or a few new
+hosts, would bring the others under the limit. A mark has the kind of the change (its *verdict*) and
+the setting of its limit, such as `weakened:5`, so that it ends when someone raises that setting.
+
+The mark `INFERRED` is for a host or record that pic knows only by its *marker*: the label,
+identifier or comment that shows which stack made it. Its owner is then a guess. Once pic has
+declared it, the register and the state have it, and would otherwise make that guess a fact.
 """
 
 import re
@@ -62,7 +66,7 @@ def after(
     marks: dict[str, set[str]] = {}
     for entries in (register.hosts, register.records):
         for name, entry in entries.items():
-            # `entry.held` has the marks of the entry.
+            # `entry.held` has the marks of the entry. `INFERRED` is decided anew below.
             if entry.held and not _follows_sources(name, builder):
                 marks[name] = set(entry.held) - {INFERRED}
     for change in held:
@@ -94,7 +98,10 @@ def _inferred_ids(
 
 
 def _follows_sources(name: str, builder: PlanBuilder) -> bool:
-    """Say whether a run declares a host or record as its sources ask, so old marks can end."""
+    """Say whether a run declares a host or record as its sources ask, so old marks can end.
+
+    Sources are the Ingresses or routes that ask for it. `held` means that it keeps its live form.
+    """
     declared = builder.resources.get(name) or builder.records.get(name)
     return declared is not None and not declared.held
 

@@ -4,6 +4,15 @@ A hold stops only its own change: a held move keeps the namespace, a held retarg
 a held widening the protection. A change that keeps visitors out is always deployed. If pic cannot
 write the approved protection, that is no error: the host is *withheld*, which means blocked, or not
 published if it has no live resource.
+
+- A change is *held* until a user approves it. To *declare* a host is to hand it to Pulumi, which
+  deletes every host that is not declared. A resource with `held` is declared as it is live.
+- A *retarget* changes the backends. A *widening* is a change of access that may let in someone new.
+- The *register* is the set of ConfigMaps in which pic remembers the owner and the access of a host.
+  `host.approved` is the access that a host may have without a new approval.
+- A *lock* is a password, a PIN or basic authentication. Its *stamp* names the version of the Secret
+  that it came from.
+- A host is *given up* if its owner no longer asks for it, and only another namespace does.
 """
 
 from collections.abc import Sequence
@@ -53,8 +62,9 @@ class PlanBuilder:
     """The hosts and DNS records that a run declares, while the guard is still changing them.
 
     Attributes:
-        resources: By host, like `withheld`.
-        records: By their id.
+        resources: The resources to declare, by host.
+        records: The DNS records to declare, by id.
+        withheld: What the register has to remember of each withheld host, by host.
         untouched: The hosts and records whose entry in the register stays exactly as it is.
         closed: The entry of each host that is blocked in place of being deleted.
     """
@@ -75,17 +85,21 @@ class PlanBuilder:
             self.withheld[host] = outcome.withheld
 
     def block(self, host: HostSubject | None, name: str, access: AccessPolicy) -> None:
-        """Block a declared host. The register gets its access, so the block ends with its cause.
+        """Block a declared host, and count it as withheld.
+
+        The register remembers `access`, and not this block. So the block ends with its cause, and
+        lifting it needs no approval.
 
         Args:
-            host: Its subject, if it is live or registered.
+            host: The host's live form and register entry; None if it has neither.
             name: The host name.
             access: Whom Pangolin would let in without this block.
         """
         resource = self.resources[name]
         http = replace(resource.spec.http, block_access=True)
         blocked = replace(resource, spec=replace(resource.spec, http=http))
-        # A host whose move is held has its live form, and with it the block of the last run.
+        # A host whose move is held has its live form, and with it the block of the last run. The
+        # register keeps a block only if it is approved, or if the host's sources ask for it.
         if host and host.planned:
             is_asked_for = host.approved.blocked or host.planned.spec.policy.blocked
             access = replace(access, blocked=access.blocked and is_asked_for)
@@ -171,9 +185,10 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
         return Hold(None)
     if any(it.is_given_up or it.is_take_over for it in changes):
         return Hold(None)
-    # The move itself is held, and not only the access that comes with it.
+    # If any held change is about more than access, the host's move cannot go ahead.
     if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):
-        # These locks would come from the Secret of another namespace.
+        # `foreign_locks` would come from the Secret of another namespace. The planned access
+        # contains them, so none of it is deployed.
         if any(it.foreign_locks for it in changes):
             return as_it_is(host)
         return _hold_move(resource, host)
@@ -196,12 +211,15 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
         wanted = _without_locks(resource, host, foreign_locks)
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
+    # `tokens` name the routes or filters at a proxy, such as Traefik, that a change is about.
     has_change_at_proxy = any(it.tokens for it in changes)
     if may_open and host.entry.proxy and has_change_at_proxy:
-        # The host stays at its old proxy, and the guard has judged only the routes of the new way.
+        # The hold keeps the host at its old proxy, but the guard has judged only the routes at the
+        # planned one. So the host must not lose its block or login, and all of its access is held.
         held_parts = frozenset(Part)
     # The held parts stay as they were approved, and all others follow the plan.
     allowed = wanted.taking(host.approved, held_parts)
+    # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (foreign_locks or any(it.ignores_limit for it in changes)):
         # A new resource would get a copy of the protection that others had set. pic would count the
         # copy as its own, and the settings may let pic remove that without an approval.
@@ -231,6 +249,7 @@ def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part])
 
     A lock that someone else has set stays as it is live. A lock that pic has set is removed.
     """
+    # `surviving` is the live access that stays in Pangolin when the resource is written.
     live_policy = replace(effective_access.surviving(resource, host.current), managed=frozenset())
     policy = effective_access.after(resource, host.current).taking(live_policy, locks)
     # `managed` has the parts of a policy that pic sets.
@@ -298,6 +317,7 @@ def _hold_widenings(
         policy = replace(policy, managed=policy.managed | allowed.managed)
     spec = resource.spec.with_policy(_without_unwritable_locks(policy, wanted, resource, host))
     declared = replace(resource, spec=spec)
+    # This is the access that Pangolin would enforce once `declared` is written.
     in_force = effective_access.after(declared, live)
     # `sso` may replace a whitelist without an approval, unless the host has a lock too. So the hold
     # would end by itself in the next run if it dropped that lock.
@@ -310,6 +330,8 @@ def _hold_widenings(
     if policy.emails == ():
         # The register cannot store a whitelist that is on but empty, so it gets the allowed one.
         policy = policy.setting(Part.EMAILS, allowed.emails)
+    # Only a resource in Pangolin that pic updates in place (`keeps`) is blocked. Any other host
+    # is not published.
     if live is None or not effective_access.keeps(declared, live):
         return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
     # Should someone lift the block, visitors of a host that had a login still meet one.

@@ -3,6 +3,10 @@
 A held move, for example, keeps the host as it is live. To approve only its wider access would use
 up a digest and change nothing. So that digest stays unused, and the command that pic prints for
 such a change has the digests of all held changes of its host.
+
+A *held* change waits until a user approves its *digest*, a hash of that change. `hold` works out
+what a run declares for a host while some changes wait. Its `remembered` is the resource that the
+host's entry in the register is made from. If that resource is `held`, it has the live form.
 """
 
 from collections import defaultdict
@@ -32,17 +36,22 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     others = [it for it in held if it is not change]
     if not others or not isinstance(host, HostSubject) or change.verdict in REMOVALS:
         return True
+    # A new tunnel, or a password from another namespace's Secret (`foreign_locks`), also has the
+    # verdict `MOVED`. This case is only for the move of the host itself.
     if change.verdict is Verdict.MOVED and host.planned_move() and not change.foreign_locks:
         return can_move(others)
     outcome_if_approved = hold(others)
     resource = outcome_if_approved.remembered
-    # A host without an entry keeps nothing, and the entry of a closed host stays as it is.
+    # The register could not record the approval if the host gets no entry, or if the host stays
+    # closed (blocked in place of being deleted), since its entry then stays as it is.
     if resource is None or (resource.held and host.is_closed):
         return False
     if change.tokens:
-        # The register keeps an approval at a proxy, but only for the owners that it has.
+        # A change with `tokens` is at a proxy, such as Traefik. The register stores its approval,
+        # but only for the owners in the entry. So it cannot pass while a change of owners is held.
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
         return not (resource.held and has_new_owners)
+    # The change passes if its approval makes any difference to what the run declares or remembers.
     outcome_if_held = hold([*others, change])
     return outcome_if_approved != outcome_if_held
 

@@ -3,6 +3,16 @@
 Each verdict is about one subject: a host or a DNS record. So one held change stops no other.
 `holds` says what a run declares in the meantime. If a namespace gives up a subject that another
 namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
+
+- A *verdict* is the kind of a change, such as removed, moved or weakened. A *held* change is not
+  deployed until a user approves its *digest*, a hash of exactly that change.
+- The *register* is the set of ConfigMaps in which pic remembers owners and access. A *source* is an
+  Ingress, route or Service that asks for a host.
+- An *offered move* is about a host that two namespaces ask for. Planning has offered a digest for
+  it, and has put each approved one into `Desired.approved_moves` before the guard runs.
+- A *closed* host is blocked in place of being deleted. A *withheld* host is blocked or unpublished
+  during a hold, because pic cannot write its approved protection.
+- A *shared* host leads to a proxy, such as Traefik, which may serve routes of several namespaces.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -83,7 +93,7 @@ class _Decision:
 
     Attributes:
         of_hosts: What the limits say about the hosts.
-        of_records: The same for the DNS records.
+        of_records: What the limits say about the DNS records.
         deletions: What the hosts that would be deleted have to lose.
         approved: The changes that a digest of this run approves.
         held: The changes without such a digest.
@@ -124,7 +134,11 @@ class _Guard:
         self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
-        """Return the changes that need an approval, divided into approved and held ones."""
+        """Return the changes that need an approval, divided into approved and held ones.
+
+        An approval counts only if the run can deploy its change. So the loop drops the approvals
+        that a held change of the same host stops, and judges again, until none is left to drop.
+        """
         # The old owner of an offered move still asks for the host, so it never counts as removed.
         offered_moves = set(self._desired.approved_moves)
         first_findings = self._find_changes(offered_moves)
@@ -198,7 +212,11 @@ class _Guard:
         held: Mapping[str, Sequence[GuardedChange]],
         stuck_moves: Collection[str],
     ) -> bool:
-        """Say whether an approval counts, given the changes that stay held, by host."""
+        """Say whether the run can deploy an approved change, so that its approval counts.
+
+        `held` has the changes that stay held, by host. `stuck_moves` has the hosts whose offered
+        move is approved, but is stopped by one of those changes.
+        """
         # If an offered move were held, the guard would remove a host that its owner still asks for.
         if self._approvals.is_offered_move(change):
             return True
@@ -252,7 +270,8 @@ class _Guard:
             self._shared_host_guard.settle(builder, decision.approved)
         deletions.close(builder, request, hosts, decision.held, decision.of_hosts)
         resources = {host: self._with_unmanaged(it) for host, it in builder.resources.items()}
-        # The entry of a withheld host must also tell the dashboard's rules from pic's.
+        # The register entry of a withheld host is made from `withheld.resource`. So that resource
+        # must also say which rules come from Pangolin's dashboard (`unmanaged`), and not from pic.
         for host in builder.withheld.keys() & resources.keys():
             withheld = builder.withheld[host]
             by_hand = replace(withheld.resource.unmanaged, rules=resources[host].unmanaged.rules)
@@ -401,7 +420,11 @@ class _Guard:
 def _with_renamed_hosts(
     request: PlanRequest, desired: Desired, inventory: Inventory
 ) -> PlanRequest:
-    """Return a request in whose memory each renamed host has the history of its old name."""
+    """Return a request in whose memory each renamed host has the history of its old name.
+
+    If an Ingress changes wiki.example.com to docs.example.com, the guard can then notice that the
+    new name lacks the login of the old one.
+    """
     removed = request.memory.register.hosts.keys() - {it.host for it in desired.resources}
     if not removed:
         return request
@@ -426,7 +449,11 @@ def _shared_host_guard(
 def _reported(
     held: Sequence[GuardedChange], digests: Digests, stuck_moves: Mapping[str, str]
 ) -> Iterator[Held]:
-    """Yield each held change with its digest, and with the digests that it needs besides."""
+    """Yield each held change with its digest, in the form that reports show.
+
+    If a change cannot be deployed alone, `together_with` has the digests that the user must also
+    give: those of the host's other held changes, and that of its offered move in `stuck_moves`.
+    """
     by_host = joint_changes.by_host(held)
     for change in held:
         host = change.subject.id
@@ -442,8 +469,8 @@ def _reported(
 def _as_held(change: GuardedChange, digest: str) -> Held:
     """Return a held change in the form that the plan and the reports have.
 
-    `difference` is the old and the new value. `meanwhile` says in words what becomes of the subject
-    during the hold. `opens` is true if the change would make the host public.
+    `meanwhile` says in words what becomes of the subject during the hold. `opens` is true if the
+    change would make the host public.
     """
     old, new = change.difference
     return Held(
@@ -470,6 +497,7 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
     """
     name = change.subject.id
     live = change.subject.live
+    # The held deletion of a closed host has its `meanwhile` already.
     if change.closes:
         return change
     if name in builder.withheld and change.verdict is not Verdict.SHARED:
@@ -491,7 +519,9 @@ def _kept_live(
 ) -> dict[str, Resource]:
     """Return the live form of each host that is to move, but whose new resource is not planned.
 
-    That is a host with an approved move, which gets a notice, or one that changes its Gateway.
+    The run declares these hosts as they are, because it would otherwise delete them. Such a host
+    either changes its Gateway (`rerouted`), or has an approved move to a namespace that cannot
+    expose it. For the latter, a notice tells the user that the digest has not moved the host.
     """
     failed_moves = sorted(desired.approved_moves.keys() - resources)
     for host in failed_moves:

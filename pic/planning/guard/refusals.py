@@ -4,6 +4,10 @@ That is so on another cluster, with the register of another stack, and where no 
 A change that is dangerous for one host alone is held instead (`pic.planning.guard.judge`). The
 digest of a refusal lifts only that refusal: every held change stays held. No digest allows another
 cluster.
+
+A *digest* is a hash of a change, or of a whole run, with which a user approves it. The *register*
+is the set of ConfigMaps in which a stack remembers its hosts. A *closed* host is blocked in place
+of being deleted.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -120,9 +124,10 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
 
 
 def _is_approved(changes: Changes, settings: Settings) -> bool:
-    """Say whether `pic:acknowledge` has the digest of the run, also in an earlier format.
+    """Say whether `pic:acknowledge` has the digest of the run.
 
-    That digest lifts each refusal that can be approved at all.
+    That digest lifts each refusal that can be approved at all. The format of the releases before
+    0.3.0, `earlier_digest`, counts too, so that an approval survives an upgrade.
     """
     given = settings.acknowledge.split(",")
     return changes.digest in given or changes.earlier_digest in given
@@ -187,7 +192,8 @@ def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal for each reason why this stack cannot tell or record what it owns.
 
     There are three: another stack has written the register, the namespace of the register is
-    missing, or another stack puts the same marker on its resources in Pangolin.
+    missing, or another stack's resources in Pangolin have the same marker, by which pic tells which
+    stack has made a resource.
     """
     if changes.other_stack_id:
         yield Refusal(
@@ -220,8 +226,9 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
     hosts = [it.host for it in changes.removed] + [it.live.host for it in changes.moved]
+    # `closing` has the hosts that this run would close, and `closed_count` counts earlier ones.
     hosts += sorted(changes.closing.keys() - set(hosts))
-    # A closed host counts only if it is listed, as by `pic destroy`.
+    # A host that is closed already counts only if the run removes it, as `pic destroy` does.
     host_count = max(changes.live_count - changes.closed_count, len(hosts))
     records = [f"{it.host} ({it.ip})" for it in changes.records.removed]
     if changes.no_host_survives:

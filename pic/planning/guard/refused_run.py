@@ -1,4 +1,11 @@
-"""Reduces a run that is refused for removing everything to its new blocks and first logins."""
+"""Reduces a run that is refused for removing everything to its new blocks and first logins.
+
+Such a run must not keep an owner from protecting a host. A *first login* is a login for a host that
+had none. A *withheld* host is blocked or unpublished, because pic cannot write the protection that
+was approved for it. The *register* is the set of ConfigMaps in which pic remembers its hosts.
+
+A `Hold` has the resource that the run declares for a host, and `Hold(None)` declares nothing.
+"""
 
 from dataclasses import replace
 

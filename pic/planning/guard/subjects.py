@@ -1,7 +1,19 @@
 """Defines the subjects of the guard: the hosts and DNS records whose changes it judges.
 
-A subject has an id, a register entry, a live form and a planned form. This module says how the live
-and the planned form differ, and in which words. Digests are made of these words, so they must stay.
+A subject has an id, a live form, a planned form, and an entry in the *register*, the ConfigMaps in
+which pic remembers owners and access. This module says how the live and the planned form differ,
+and in which words. A *digest*, the hash with which a user approves a held change, is made of these
+words, so they must stay.
+
+- A *source* is an Ingress, HTTPRoute or Service that asks for a host. `owners` lists the sources of
+  a resource, but the owning namespaces of an entry or a subject.
+- A host's *object* is its resource in Pangolin, or its PangolinResource for the operator.
+- A *tenant* is a namespace that owns a host behind a Gateway. A *guest* only adds a route to it.
+- A *lock* is a password, a PIN or basic authentication. Its *stamp* names the Secret it came from.
+- A *kept* resource (`Resource.held`) is declared as it is live, for example for a broken Ingress.
+- A *closed* host is blocked in place of being deleted. A *withheld* host is blocked or unpublished
+  during a hold, because pic cannot write its approved protection.
+- A subject is *awaited* if its source may still arrive, as in a rebuilt cluster.
 """
 
 from collections import Counter
@@ -33,6 +45,7 @@ from pic.settings.parse import Settings
 # The old and the new value of a change, as a report shows them.
 Difference = tuple[str, str]
 REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
+# The address and the port of a backend. A `Spec` calls its backends `targets`, as Pangolin does.
 _ADDRESS = attrgetter("ip", "port")
 
 
@@ -100,7 +113,7 @@ class HostSubject:
         """
         policy = effective_access.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
         # If a hold kept these locks, the old namespace's password would open the new backend.
-        # Release 0.2 recorded a move only in `moved_from`.
+        # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.
         if self.locks_to_clear and (self.is_moving or self.entry.moved_from):
             for lock in self.locks_to_clear:
                 policy = policy.setting(Part(lock), None)
@@ -132,7 +145,10 @@ class HostSubject:
 
     @property
     def digest_place(self) -> str:
-        """The host's namespace and access in the words of a digest of release 0.2."""
+        """The same as `place`, but in the words that the digests of 0.1.0 and 0.2.0 hash.
+
+        pic still accepts those digests, so that an approval survives an upgrade.
+        """
         return _place_in_0_2_digest(self.namespace, self.entry.declared)
 
     @property
@@ -151,13 +167,17 @@ class HostSubject:
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
     def planned_move(self) -> "GuardedChange | None":
-        """Return the move to another namespace that the plan makes; None if the host stays."""
+        """Return the move to another namespace that the plan makes; None if the host stays.
+
+        Its difference reads like `shop (login)` to `blog (public)`.
+        """
         entry = self.entry
         planned = self.planned
         if planned is None or not moves.is_move(entry, planned):
             return None
         old_owner = _with_stack(entry.namespace, self.stack)
         new_owner = planned.namespace
+        # Digests of 0.1.0 and 0.2.0 stay valid. They name only the access that pic itself sets.
         difference_0_2 = (
             _place_in_0_2_digest(old_owner, entry.declared),
             _place_in_0_2_digest(new_owner, planned.spec.policy),
@@ -227,7 +247,11 @@ class HostSubject:
         return None
 
     def other_address(self) -> Difference | None:
-        """Return the old and the new backends if the host loses a backend or a site; else None."""
+        """Return the old and the new backends if the host loses a backend or a site; else None.
+
+        A site is a network that Pangolin reaches through a tunnel. A host that only gains a backend
+        or a site needs no approval.
+        """
         if self.live is None or self.planned is None or self.planned.held:
             return None
         if self.has_former_backend:
@@ -295,6 +319,7 @@ class RecordSubject:
         """The live address of the record; empty if the record is not live."""
         return self.live.ip if self.live else ""
 
+    # The digests of earlier releases name a record by its address too.
     digest_place = place
 
     @property
@@ -353,20 +378,28 @@ class GuardedChange:
         reason: The sentence that tells the user why the change is held.
         is_given_up: Whether the owner has given the subject up, so that it is removed while its
             move to another namespace is held.
-        difference_0_2: What a digest of release 0.2 covers in place of `difference`.
-        older_difference: The same for the releases before that.
+        difference_0_2: The words that the digests of release 0.2.0 hash in place of `difference`;
+            None if they are the same. pic accepts those digests, so approvals survive an upgrade.
+        older_difference: For a widening, the words that 0.1.0 and the first release of 0.2.0 hash.
+            They compared with the access before the run, without what the run tightens at once.
         parts: The parts of the host's access that must not widen while the change is held.
         ends_login_or_block: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
-        foreign_locks: The locks that would come from the Secret of another namespace.
+        foreign_locks: The locks that would come from the Secret of another namespace. Such a change
+            has the verdict `MOVED`, although the host itself does not move by it.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
-        tokens: For a change at a proxy, what the register notes once the change is approved.
+        tokens: For a change at a proxy, such as Traefik, the short names of the routes or filters
+            that it is about. The register stores them once the change is approved.
         cause: The routes and filters behind a change at a proxy. Many hosts may share them.
-        only_drops_paths: As in `Held`.
-        is_take_over: Whether it is a take-over as a whole, of which nothing passes during a hold.
+        is_take_over: Whether pic would take over a resource that someone else has made. No part of
+            such a change is deployed during its hold.
+        only_drops_paths: Whether it is a take-over that waits for nothing but a dropped path.
         closes: Whether it is a deletion for which the host is closed during the hold.
         loses: What its approval deletes that pic cannot make again, in the words of `reason`.
-        meanwhile: As in `Held`, like `is_withheld` and `opens`.
+        meanwhile: What becomes of the subject during the hold, such as "stays as it is"; empty if
+            the usual words for the verdict apply.
+        is_withheld: Whether the host is blocked or unpublished during the hold.
+        opens: Whether the change would make the host public.
     """
 
     verdict: Verdict
@@ -402,7 +435,7 @@ class GuardedChange:
 
     @property
     def legacy_difference(self) -> Difference:
-        """The old and the new value that the digest of release 0.2 covers."""
+        """The old and the new value that release 0.2.0 hashed into the digest of this change."""
         return self.difference_0_2 or self.difference
 
 
@@ -514,7 +547,10 @@ class HostSubjects:
         }
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
-        """Say whether a source of some live host is also a source of a host that stays."""
+        """Say whether a source of some live host is also a source of a host that stays.
+
+        That is so if an Ingress renames its only host: all live hosts go, but their source stays.
+        """
         owners = (owner for host in staying for owner in self.planned[host].owners)
         staying_uids = {names.label_value(owner.uid) for owner in owners}
         return any(staying_uids & _owner_uids(live) for live in self._ours)
@@ -560,7 +596,7 @@ class HostSubjects:
         return bool(sources) and all(it is Switch.OFF for it in switches)
 
     def _remaining_sources(self, subject: Subject, desired: Desired) -> list[Ingress]:
-        """Return the sources of a live host that still exist.
+        """Return the sources of a live host that still exist; empty for any other subject.
 
         A live host records only some of its sources, and behind a Gateway none. So the sources that
         name the host count too, but only in a namespace that is known to own it. One that has never
@@ -619,7 +655,8 @@ class HostSubjects:
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.access_to_clear(host)
-        # `to_clear` has a value for each part that an unconfirmed write was meant to remove.
+        # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A lock
+        # that the entry has is wanted again, so it does not count.
         locks_to_clear = frozenset(
             it for it in LOCKS if it not in entry.access.locks and getattr(to_clear, it) is not None
         )
@@ -639,7 +676,11 @@ class HostSubjects:
         )
 
     def _objects(self, host: str, planned: Resource | None) -> list[LiveResource]:
-        """Return a host's live objects: this stack's, one to take over, those being deleted."""
+        """Return all live objects whose protection counts for a host.
+
+        This stack's objects come first. Then comes an object that is not yet this stack's, if the
+        planned resource takes it over, and last the objects that are being deleted.
+        """
         inventory = self._inventory
         taken_over = inventory.taken_over(host, planned.key) if planned else ()
         # Objects that are being deleted count, so that a host keeps its login when it is recreated.
@@ -658,7 +699,10 @@ class HostSubjects:
         return all(self._has_listed(it.kind) for it in live.owners)
 
     def _has_listed(self, kind: str) -> bool:
-        """Say whether the run has read all sources of a kind, so that a missing one is deleted."""
+        """Say whether the run has listed the sources of a kind, such as HTTPRoute.
+
+        Only then does a source that is missing from the snapshot count as deleted.
+        """
         # Without any Gateway, the API server may just not serve the Gateway API at the moment.
         if kind not in (names.INGRESS, names.SERVICE) and not self._snapshot.gateways:
             return False
@@ -726,7 +770,10 @@ class RecordSubjects:
 
     @cached_property
     def _rival_records(self) -> Mapping[str, list[LiveRecord]]:
-        """The live records of others that have the same id as a record of this stack, by id."""
+        """The live records of others that have the same id as a record of this stack, by id.
+
+        They matter only for conflicts between stacks, so this is empty without other stacks.
+        """
         if not self._memory.other_stacks:
             return {}
         rivals: dict[str, list[LiveRecord]] = {}
@@ -737,7 +784,10 @@ class RecordSubjects:
 
     @cached_property
     def _removable(self) -> Collection[str]:
-        """The ids of the live records that are surely ours, and of no source that is unreadable."""
+        """The ids of the live records that pic would delete if no source asked for them.
+
+        Such a record surely belongs to this stack, and not to a source that pic cannot parse.
+        """
         # With no planned ids, `managed_records` yields only the records that are surely ours.
         surely_ours = map(record_id, markers.managed_records(self._live.values(), planned=()))
         return set(surely_ours).difference(self._of_unreadable_sources)
@@ -793,7 +843,11 @@ def _is_off(source: Ingress, desired: Desired) -> bool:
 
 
 def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
-    """Say whether the register has a source for a host, or pic has forgotten its sources."""
+    """Say whether a source may have asked for a host in an earlier run.
+
+    That is so if the host's entry names the source. It may also be so if the host is awaited, since
+    pic may have forgotten its sources, unless the entry lists all sources at the host's proxy.
+    """
     if _has_asked(source, host.entry):
         return True
     entry_lists_all_sources = host.entry.proxy is not None and bool(host.entry.proxy.sources)
@@ -801,7 +855,11 @@ def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
 
 
 def _has_asked(source: Ingress, entry: HostEntry) -> bool:
-    """Say whether the entry of a host names a source."""
+    """Say whether the register entry of a host names a source as one that has asked for it.
+
+    An entry names one source, such as `Ingress/web`. For a host behind a proxy, it also has a short
+    hash (`mark_of`) of each source.
+    """
     from pic.planning.hosts.proxies.virtual_hosts import mark_of  # noqa: PLC0415 - few runs need it
 
     if source.owner.entry == entry.source:
@@ -815,7 +873,7 @@ def _with_stack(namespace: str, stack: str) -> str:
 
 
 def _place_in_0_2_digest(namespace: str, policy: AccessPolicy) -> str:
-    """Return a namespace and an access in the words of a digest of release 0.2."""
+    """Return words such as `shop (login)`, exactly as the digests of 0.1.0 and 0.2.0 hash them."""
     return f"{namespace} ({protections.token(policy)})"
 
 

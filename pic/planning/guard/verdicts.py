@@ -1,7 +1,16 @@
 """Finds the changes of a plan that need an approval, and gives each its verdict.
 
 A verdict is the kind of a change, such as moved, retargeted or removed. Most kinds have a limit in
-the settings. If a run exceeds a limit, all its changes of that kind need an approval.
+the settings. If a run exceeds a limit, all its changes of that kind need an approval. They are
+*held*: pic does not deploy them until a user approves their *digest*, a hash of each change.
+
+- A *subject* is a host or a DNS record, and a *source* is an Ingress, route or Service that asks
+  for it. A subject is *awaited* if its source may still arrive, as in a rebuilt cluster.
+- A subject is *given up* if its owner no longer asks for it, and only another namespace does.
+- A *closed* host is blocked in place of being deleted.
+- A *widening* is a change of access that may let in someone new. Its verdict is `WEAKENED`.
+- A *lock* is a password, a PIN or basic authentication. A change with `foreign_locks` would take a
+  lock from a Secret of another namespace. It has the verdict `MOVED`, but moves no host.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -38,8 +47,8 @@ class Verdicts:
     """Applies the limits to the hosts of a plan, or to its DNS records. Each counts separately.
 
     Attributes:
-        removed: The subjects that pic would remove. That includes those that their owner has given
-            up, until their move is among `approved_moves`.
+        removed: The subjects that pic would remove. A subject that its owner has given up is among
+            them, unless its id is in the argument `approved_moves`.
         nothing_survives: Whether every live subject would be removed, and none of their sources
             gets another. Such a run is refused.
         unapproved_widenings: The widenings that the limit lets through without an approval.
@@ -59,7 +68,7 @@ class Verdicts:
         self._limits = request.memory.limits
         self._moves = self._held_by_limit(self._moved(), self._limits.moves, "maxMoves")
 
-        # What its old owner no longer asks for is removed while its move waits for an approval.
+        # A subject that its owner has given up is removed while its move waits for an approval.
         given_up = ids_of(it for it in self._moves if it.is_given_up)
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.removed(staying))
@@ -86,12 +95,12 @@ class Verdicts:
         subjects = self._subjects
         if all(it.is_awaited or it.is_closed or self.is_exempt(it) for it in self.removed):
             return False
-        # A closed host counts neither as removed nor, until a source opens it, as surviving.
+        # A closed host does not count as surviving while it is planned in its live form (`held`).
         still_closed = {it for it in subjects.closed & staying if subjects.planned[it].held}
         surviving = staying - still_closed
         if not subjects.live_ids.isdisjoint(surviving):
             return False
-        # If an Ingress only renames its host, pic still sees that Ingress, so no setting hides it.
+        # An Ingress that renames its only host is still selected, so the settings are not at fault.
         if subjects.any_source_stays(surviving):
             return False
         return not self._are_dropped_by_program()
@@ -214,13 +223,15 @@ class Verdicts:
         hosts = self._subjects
         if not isinstance(hosts, HostSubjects):
             return []
+        # These hosts themselves move, unlike those with only a new tunnel or a foreign lock.
         moving = ids_of(
             it for it in self._moves if it.subject.planned_move() and not it.foreign_locks
         )
         changes = list(widened_hosts.changes(self._request, hosts, moving, self._desired))
         if not changes:
             return []
-        # The limit is a share of the protected hosts: those for which `OPEN` would be a widening.
+        # The limit is a share of the protected hosts: those that the policy without any protection,
+        # `OPEN`, would widen.
         protected_count = sum(
             bool(widenings(it.policy, OPEN)) for it in hosts.entries if not it.gone
         )
@@ -254,7 +265,10 @@ class Verdicts:
         return held
 
     def _still_held_reason(self, change: GuardedChange, limit: str) -> str:
-        """Return the reason for a change that is held only because an earlier run has held it."""
+        """Return the reason for a change that is held only because an earlier run has held it.
+
+        `limit` names the limit in words, such as "the limit (pic:maxMoves)".
+        """
         waiting = "waiting will not release it"
         # A name that its owner has given up is free for any namespace once its reservation ends.
         if change.is_given_up:
@@ -263,10 +277,13 @@ class Verdicts:
         return f"{what} was part of an earlier change that exceeded {limit}, and {waiting}"
 
     def _retargeted(self) -> Iterator[GuardedChange]:
-        """Yield a change for each subject that would lose a backend, a site or its address."""
+        """Yield a change for each host that would lose a backend or a site of its tunnel.
+
+        For DNS records, it yields a change for each record that would get another address.
+        """
         # Skip a subject that moves to another namespace, since that approval covers its backends. A
-        # move with `foreign_locks` only takes a lock from another namespace's Secret, so it covers
-        # no backend.
+        # change with `foreign_locks` is only about the Secret of a password, PIN or basic
+        # authentication, so its approval covers no backend.
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
@@ -307,7 +324,8 @@ class Verdicts:
         subjects = self._subjects
         memory = self._request.memory
         new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
-        # The claim of another namespace may be held, so it must not erase an earlier removal.
+        # An earlier removal stops counting once its subject is planned again (`returning`). That is
+        # not so if another namespace asks for the subject, because that move may be held.
         moving = {it.id for it in subjects.known.values() if it.planned_move()}
         returning = subjects.planned.keys() - moving
         over_limit = set(
@@ -345,7 +363,8 @@ def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
     """Return the change by which a host gets other backends, or a DNS record another address.
 
     `addresses` has the old and the new ones in words. The report of a host adds its tunnels if they
-    change too. The digests of release 0.2.0 hash the addresses alone (`difference_0_2`).
+    change too. Releases up to 0.2.0 hashed only the addresses into a digest. `difference_0_2` keeps
+    those words, so that an approval from such a release stays valid.
     """
     if isinstance(subject, HostSubject):
         difference = subject.with_tunnels(addresses)
@@ -366,8 +385,8 @@ def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
 def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
     """Return the change by which a Secret of another namespace would decide who reaches a host.
 
-    `secrets` has the Secret of each such lock. The change counts as a move, because another
-    namespace gains control of the host.
+    `secrets` has that Secret, as `namespace/name`, for each password, PIN or basic authentication.
+    The change counts as a move, because another namespace gains control of the host.
     """
     secret_names = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
     reason = f"a route of another namespace asks that {secret_names} decides who gets in"
@@ -385,8 +404,8 @@ def removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
     """Return the change that removes a subject, with the verdict removed or outside.
 
     Its old value is the subject's `place`, such as `shop (login)` or a record's address, and its
-    new value is empty. `digest_place` is the same in the words that the digests of release 0.2
-    hash.
+    new value is empty. `difference_0_2` has the same in the words that releases up to 0.2.0 hashed
+    into a digest, so that an approval from such a release stays valid.
     """
     return GuardedChange(
         verdict=verdict,
