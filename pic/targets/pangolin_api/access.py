@@ -29,11 +29,15 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
     # Pangolin keeps the addresses while the whitelist is off.
     emails = live.emails if live.flag(model.WHITELIST) else ()
     return Access(
-        None if asked.roles is None else _sorted(naming.role_name(known, it) for it in live.roles),
-        None if asked.users is None else _sorted(naming.user_name(known, it) for it in live.users),
-        None if asked.emails is None else _sorted(emails),
-        None if asked.rules is None else tuple(rule.planned for rule in live.rules_in_force),
-        asked.pass_through.found_in(fields),
+        roles=None
+        if asked.roles is None
+        else _sorted(naming.role_name(known, it) for it in live.roles),
+        users=None
+        if asked.users is None
+        else _sorted(naming.user_name(known, it) for it in live.users),
+        emails=None if asked.emails is None else _sorted(emails),
+        rules=None if asked.rules is None else tuple(rule.planned for rule in live.rules_in_force),
+        pass_through=asked.pass_through.found_in(fields),
         headers=None if asked.headers is None else header_lines(fields.get("headers")),
         response_headers=None if asked.response_headers is None else answered,
         private=live.id.private or None,
@@ -59,14 +63,14 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
     users = wanted.users
     emails = wanted.emails
     return Access(
-        None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
-        None if users is None else _sorted(naming.user_name(known, it) for it in users),
-        None if emails is None else _sorted(emails),
-        None if wanted.rules is None else tuple(it.planned for it in sorted(wanted.rules)),
-        wanted.pass_through,
-        any(target.health and target.health.enabled for target in wanted.targets) or None,
-        wanted.headers,
-        wanted.response_headers,
+        roles=None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
+        users=None if users is None else _sorted(naming.user_name(known, it) for it in users),
+        emails=None if emails is None else _sorted(emails),
+        rules=None if wanted.rules is None else tuple(it.planned for it in sorted(wanted.rules)),
+        pass_through=wanted.pass_through,
+        checked=any(target.health and target.health.enabled for target in wanted.targets) or None,
+        headers=wanted.headers,
+        response_headers=wanted.response_headers,
         password=wanted.locks.get("password"),
         pincode=wanted.locks.get("pincode"),
         basic_auth=wanted.locks.get("basic_auth"),

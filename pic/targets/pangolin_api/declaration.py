@@ -49,12 +49,14 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     declared = (it for it in plan.resources if not (is_private_unread and it.spec.access.private))
     blocked = {it.host for it in snapshot.live if it.spec.http.block_access}
     return Declarations(
-        PUBLIC_TYPE,
-        "",  # Pulumi.yaml names the plugin, so no version is needed.
-        provider(settings),
-        DELETE_TIMEOUT,
-        [_declaration(it, rows, live.get(it.key), snapshot.secrets, blocked) for it in declared],
-        AT_ONCE + min(pausing, MOST_PAUSING),
+        token=PUBLIC_TYPE,
+        version="",  # Pulumi.yaml names the plugin, so no version is needed.
+        provider=provider(settings),
+        delete_timeout=DELETE_TIMEOUT,
+        resources=[
+            _declaration(it, rows, live.get(it.key), snapshot.secrets, blocked) for it in declared
+        ],
+        at_once=AT_ONCE + min(pausing, MOST_PAUSING),
     )
 
 

@@ -69,7 +69,9 @@ class ApiHostReader:
             return HostReading(question, now, problem=str(error), failure=_failure(error))
         if isinstance(live, RejectedError):
             failure = _failure(live) or _failure_in(policy)
-            return HostReading(question, now, policy, problem=str(live), failure=failure)
+            return HostReading(
+                question=question, at=now, policy=policy, problem=str(live), failure=failure
+            )
         detail = _detail(live, access.of(live, question.managed, self._members))
         problem = ""
         # Of one without targets, the next update sends every switch that is unknown.
@@ -79,7 +81,12 @@ class ApiHostReader:
             detail, access=self._interned(detail.access), role_ids=self._interned(detail.role_ids)
         )
         return HostReading(
-            question, now, self._interned(policy), detail, problem, _failure_in(policy)
+            question=question,
+            at=now,
+            policy=self._interned(policy),
+            detail=detail,
+            problem=problem,
+            failure=_failure_in(policy),
         )
 
     def _interned(self, value: T) -> T:
@@ -161,11 +168,11 @@ def _detail(live: model.Live, asked: Access) -> Detail:
             backend = targets.backend_of(target.fields)
             vital_checks[backend.ip, backend.port, backend.path] = parts
     return Detail(
-        live.flag(model.ENABLED) is not False,
-        live.flag(model.SSO),
-        text(fields.get("domainId")),
-        tuple(targets.backend_of(target.fields) for target in live.targets),
-        asked,
+        enabled=live.flag(model.ENABLED) is not False,
+        sso=live.flag(model.SSO),
+        domain_id=text(fields.get("domainId")),
+        targets=tuple(targets.backend_of(target.fields) for target in live.targets),
+        access=asked,
         policy=live.policy or 0,
         hides_users=live.hides_users is not None,
         role_ids=live.roles,

@@ -29,5 +29,10 @@ def after(
     last_deep_read = now
     if stored.known and matches_settings(stored.known, settings) and not published.due:
         last_deep_read = stored.known.read
-    place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
-    return Known(*place, published.word, last_deep_read)
+    return Known(
+        url=settings.pangolin_url,
+        org=settings.pangolin_org,
+        stack_id=settings.stack_id,
+        word=published.word,
+        read=last_deep_read,
+    )

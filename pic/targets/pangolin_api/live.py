@@ -75,7 +75,13 @@ def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
     if snapshot.published is None:
         return snapshot
     sources = owners.Owners(snapshot, memory)
-    conversion = _Conversion(snapshot, snapshot.published, memory, markers, sources)
+    conversion = _Conversion(
+        snapshot=snapshot,
+        published=snapshot.published,
+        memory=memory,
+        markers=markers,
+        sources=sources,
+    )
     return replace(snapshot, live=(*snapshot.live, *conversion.live()))
 
 
@@ -221,7 +227,7 @@ class _Conversion:
         """Yield the private hosts as pic remembers them: unread is not gone."""
         for host, entry in sorted(self.memory.register.hosts.items()):
             if entry.access.private and not entry.gone and entry.key not in listed:
-                row = PublicResource(UNLISTED, self.markers.own, host, host)
+                row = PublicResource(id=UNLISTED, nice_id=self.markers.own, name=host, host=host)
                 live = self._host_of_stack(row, entry, self.memory.ownership.stack, ingresses)
                 tunnel = TunnelRef.of_entry(entry)
                 if tunnel:
@@ -302,11 +308,11 @@ class _Conversion:
         if other_id := self._id_of_namesake(row):
             labels[names.STACK_ID_LABEL] = other_id
         return PangolinHost(
-            "",
-            row.nice_id,
-            str(row.id),
-            row.host,
-            labels,
+            namespace="",
+            name=row.nice_id,
+            uid=str(row.id),
+            host=row.host,
+            labels=labels,
             spec=Spec(name=row.name),
             pangolin_id=row.id,
             routing=Knowledge(Basis.REMEMBERED),

@@ -161,7 +161,13 @@ def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     providers = published.providers is None and any(
         SSO_PROVIDER in it.spec.access.pass_through for it in plan.resources
     )
-    return Needs(members, private, headers, names=private_names, providers=providers)
+    return Needs(
+        members=members,
+        private=private,
+        response_headers=headers,
+        names=private_names,
+        providers=providers,
+    )
 
 
 def _names_members(snapshot: Snapshot, plan: Plan) -> bool:

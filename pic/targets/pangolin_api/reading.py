@@ -72,11 +72,11 @@ def read(
     domains = reader.domains()
     refuse_nothing(settings, rows or sites or domains)
     published = Published(
-        settings.pangolin_url,
-        settings.pangolin_org,
-        sites,
-        domains,
-        tuple(row for row in rows if row.host),
+        url=settings.pangolin_url,
+        org=settings.pangolin_org,
+        sites=sites,
+        domains=domains,
+        resources=tuple(row for row in rows if row.host),
         word=reader.dialect.word,
     )
     return with_needs(reader, published, needs)

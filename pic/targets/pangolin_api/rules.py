@@ -281,11 +281,11 @@ def organization(published: Published) -> Organization:
     """Return the organisation with its verified base domains."""
     verified = [domain for domain in published.domains if domain.verified]
     return Organization(
-        "",
-        published.org,
-        tuple(sorted({domain.base for domain in verified})),
-        {domain.base: domain.id for domain in verified},
-        tuple(sorted({domain.base for domain in verified if domain.exact})),
+        namespace="",
+        name=published.org,
+        verified=tuple(sorted({domain.base for domain in verified})),
+        domain_ids={domain.base: domain.id for domain in verified},
+        exact=tuple(sorted({domain.base for domain in verified if domain.exact})),
     )
 
 

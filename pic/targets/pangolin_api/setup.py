@@ -34,7 +34,12 @@ def review(
         is_open = must_choose_site and not site
         return SetupResult(site, is_open=is_open, unchecked=list(_unchecked(lacks_site=is_open)))
     context = DoctorContext(
-        file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
+        root=file.root,
+        stack=file.stack,
+        pairs=(),
+        environment=environment,
+        host=socket.gethostname(),
+        now=datetime.now(UTC),
     )
     sites = _sites(context, settings)
     site = _choose(sites, settings, ask) if must_choose_site else ""
@@ -64,7 +69,11 @@ def review(
     is_open = bool(sites) and not _exists(sites, settings.default_tunnel)
     is_unread = bool(problems) and not sites
     return SetupResult(
-        site, problems, () if problems else (accepted, *warnings), is_open, is_unread
+        site=site,
+        problems=problems,
+        notes=() if problems else (accepted, *warnings),
+        is_open=is_open,
+        is_unread=is_unread,
     )
 
 

@@ -17,7 +17,10 @@ def decode(host: str, entry: StateResource, published: Published | None) -> Reso
     Without the organisation, as for the history, it has only who passes and where requests go.
     """
     spec = _spec(inputs.decode(entry.inputs), published)
-    return Resource(host, *entry.key, (), {}, spec, held=True)
+    namespace, name = entry.key
+    return Resource(
+        host=host, namespace=namespace, name=name, owners=(), labels={}, spec=spec, held=True
+    )
 
 
 def _spec(wanted: Wanted, published: Published | None) -> Spec:
@@ -26,7 +29,8 @@ def _spec(wanted: Wanted, published: Published | None) -> Spec:
     if published is None:
         # A backend on several sites is one.
         once = dict.fromkeys(
-            Backend(it.ip, it.port, it.method, it.path, it.match) for _, it in placed
+            Backend(ip=it.ip, port=it.port, method=it.method, path=it.path, match=it.match)
+            for _, it in placed
         )
         parts = access.of_wanted(wanted, None)
         return Spec(enabled=wanted.enabled, http=http, targets=tuple(once), access=parts)

@@ -31,9 +31,14 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     for live in Inventory(request.snapshot.live, request.memory).ours:
         if live.pangolin_id == UNLISTED:
             message = f"pic cannot list the private resources: {live.access.why}"
-            yield StatusRow(live.host, *live.key, ReadyState.READY, is_direct=True).having(
-                unverified(message)
+            row = StatusRow(
+                host=live.host,
+                namespace=live.namespace,
+                name=live.name,
+                readiness=ReadyState.READY,
+                is_direct=True,
             )
+            yield row.having(unverified(message))
         elif live.pangolin_id:
             planned = specs.get(live.key, Spec(enabled=False))
             row = _row(live, listed[live.pangolin_id], published, planned)
@@ -60,10 +65,11 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
     else:
         phase = PUBLISHED
     return StatusRow(
-        live.host,
-        *live.key,
-        ReadyState.READY,
-        phase,
+        host=live.host,
+        namespace=live.namespace,
+        name=live.name,
+        readiness=ReadyState.READY,
+        phase=phase,
         url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
         access="" if live.access.why else live.policy.label,
         path=served_path((live.spec if live.routing.is_read else planned).targets),

@@ -47,7 +47,13 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         trial = replace(snapshot, live=(*other_lives, *lives))
         # What a proxy's filters mean for a host depends on the login that its resource keeps.
         stack = memory.ownership.stack
-        request = PlanRequest(trial, settings, stack, memory, checks_proxies=bool(lives))
+        request = PlanRequest(
+            snapshot=trial,
+            settings=settings,
+            stack=stack,
+            memory=memory,
+            checks_proxies=bool(lives),
+        )
         host_rules = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
         desired = desired_hosts(request, host_rules, NoticeLog())
         # The real plan stops at the conflict, so only a trial finds what else is in the way.

@@ -294,8 +294,15 @@ class PangolinApi(Target):
             labels = {**labels, names.UID_LABEL: ""}
         if resource.spec.access.private:
             pangolin_id = ResourceId.of_private(number)
-        place = *resource.key, str(number), resource.host
-        return PangolinHost(*place, labels, spec=resource.spec, pangolin_id=pangolin_id)
+        return PangolinHost(
+            namespace=resource.namespace,
+            name=resource.name,
+            uid=str(number),
+            host=resource.host,
+            labels=labels,
+            spec=resource.spec,
+            pangolin_id=pangolin_id,
+        )
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return the host as it was declared."""
