@@ -317,7 +317,9 @@ class Client:
         self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG, *, is_new: bool = False
     ) -> Lag:
         try:
-            return ResourceUpdate(self.reader, self.sleep, live, wanted, is_new=is_new).run(earlier)
+            return ResourceUpdate(
+                reader=self.reader, sleep=self.sleep, live=live, wanted=wanted, is_new=is_new
+            ).run(earlier)
         except GoneError:
             raise
         except PangolinError as error:

@@ -253,7 +253,9 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
             " PEM file of certificates"
         ) from error
     pool = http.pool(context, maxsize=IN_FLIGHT, block=True)
-    return Connection(base, timeouts, key, pool, Patience(IN_FLIGHT))
+    return Connection(
+        url=base, timeouts=timeouts, _key=key, _pool=pool, _patience=Patience(IN_FLIGHT)
+    )
 
 
 def _described(error: http.NoAnswerError) -> str:

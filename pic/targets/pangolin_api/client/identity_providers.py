@@ -47,15 +47,15 @@ def read(reader: Reader) -> Providers:
     except RejectedError as error:
         if not (is_not_allowed(error) or isinstance(error, NotOfferedError)):
             raise
-        return Providers(_ids_by_name(reader.server_providers()), None)
+        return Providers(ids=_ids_by_name(reader.server_providers()), own=None)
     # A root key can have the action on both kinds of server.
     others = _ids_by_name(reader.server_providers()) if reader.has_root_key() else {}
-    return Providers(others | own, tuple(sorted(own)))
+    return Providers(ids=others | own, own=tuple(sorted(own)))
 
 
 def _of_free_edition(reader: Reader) -> Providers:
     ids = _ids_by_name(reader.server_providers())
-    return Providers(ids, tuple(sorted(ids)))
+    return Providers(ids=ids, own=tuple(sorted(ids)))
 
 
 def _ids_by_name(rows: Iterable[Raw]) -> dict[str, str]:

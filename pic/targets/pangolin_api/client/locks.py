@@ -46,7 +46,7 @@ def compare(live: Live, wanted: Wanted) -> LockChange:
     coming = (asked - have) | (asked & wanted.renewed)
     unwanted = wanted.locks.keys() - asked
     going = have & (unwanted | coming)
-    return LockChange(have - going, going, coming)
+    return LockChange(staying=have - going, going=going, coming=coming)
 
 
 def body(name: str, credentials: LockValue | None) -> Raw:

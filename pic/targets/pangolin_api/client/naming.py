@@ -35,7 +35,7 @@ def stack_of(nice: str) -> str:
 
 def is_of_stack(nice: str, stack: str) -> bool:
     """Say whether a stack with a name may have given a niceId, whatever its id is."""
-    return bool(stack) and stack_of(nice) == stack_of(nice_id(stack, "", ""))
+    return bool(stack) and stack_of(nice) == stack_of(nice_id(stack, stack_id="", host=""))
 
 
 def nice_id(stack: str, stack_id: str, host: str) -> str:

@@ -64,11 +64,11 @@ def read(document: object, url: str) -> Dialect:
                 raise too_old(url, "its lists have no pages")
             resource_path = f"/{word}/{{resourceId}}"
             return Dialect(
-                word,
-                _body_fields(paths, f"/org/{{orgId}}/{word}", "put"),
-                _body_fields(paths, resource_path, "post"),
-                _body_fields(paths, f"{resource_path}/target", "put"),
-                _choices(_schema(paths, f"{resource_path}/rule", "put"), "match"),
+                word=word,
+                create=_body_fields(paths, f"/org/{{orgId}}/{word}", "put"),
+                update=_body_fields(paths, resource_path, "post"),
+                target=_body_fields(paths, f"{resource_path}/target", "put"),
+                matches=_choices(_schema(paths, f"{resource_path}/rule", "put"), "match"),
                 org_providers="/org/{orgId}/idp" in paths,
             )
     raise invalid(

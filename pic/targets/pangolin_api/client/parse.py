@@ -72,9 +72,9 @@ def site(row: Raw) -> Site:
     """Parse a row of the list of sites."""
     kind = text(row.get("type"))
     return Site(
-        number(row, "siteId"),
-        text(row.get("niceId")),
-        text(row.get("name")),
+        id=number(row, "siteId"),
+        nice_id=text(row.get("niceId")),
+        name=text(row.get("name")),
         online=flag(row, "online") is True or kind == _LOCAL,
         checks=kind == _CHECKING,
         wireguard=kind == "wireguard",
@@ -203,11 +203,11 @@ def _headers(value: object) -> object:
 def rule(row: Raw) -> tuple[int, PangolinRule]:
     """Parse a rule and its id."""
     return number(row, "ruleId"), PangolinRule(
-        number(row, "priority"),
-        text(row.get("action")),
-        text(row.get("match")),
-        text(row.get("value")),
-        flag(row, "enabled") is not False,
+        priority=number(row, "priority"),
+        action=text(row.get("action")),
+        match=text(row.get("match")),
+        value=text(row.get("value")),
+        enabled=flag(row, "enabled") is not False,
     )
 
 

@@ -72,10 +72,10 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
     # In another mode it must equal no backend that is asked for.
     port = (integer(row.get("destinationPort")) or 0) if is_http else 0
     listed = PublicResource(
-        ResourceId.of_private(parse.number(row, "siteResourceId")),
-        text(row.get("niceId")),
-        name.removesuffix(BLOCKED).removesuffix(BLOCKED_AND_DISABLED),
-        (text(row.get("alias")) or text(row.get("fullDomain"))).lower(),
+        id=ResourceId.of_private(parse.number(row, "siteResourceId")),
+        nice_id=text(row.get("niceId")),
+        name=name.removesuffix(BLOCKED).removesuffix(BLOCKED_AND_DISABLED),
+        host=(text(row.get("alias")) or text(row.get("fullDomain"))).lower(),
         enabled=is_on or name.endswith(BLOCKED),
         targets=tuple(PublicTarget(ip, port, site.id) for site in sites),
         domain_id=text(row.get("domainId")),

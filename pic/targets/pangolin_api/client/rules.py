@@ -115,10 +115,14 @@ class RuleChange:
         """What happens before the targets change, in this order."""
         if not self._is_ruled:
             gone = tuple(rule_id for rule_id, _ in self._gone)
-            return (RuleBatch(old=gone), RuleBatch(self._new_rules(_DROP, _PASS)))
+            return (RuleBatch(old=gone), RuleBatch(new=self._new_rules(_DROP, _PASS)))
         leaving_ids = tuple(rule_id for rule_id, _ in self._passes_leaving_early)
         passes = RuleBatch(new=self._passes_coming_early, old=leaving_ids)
-        return (RuleBatch(old=self._gone_ids(_ACCEPT)), passes, RuleBatch(self._new_rules(_DROP)))
+        return (
+            RuleBatch(old=self._gone_ids(_ACCEPT)),
+            passes,
+            RuleBatch(new=self._new_rules(_DROP)),
+        )
 
     @property
     def opening(self) -> tuple[PangolinRule, ...]:

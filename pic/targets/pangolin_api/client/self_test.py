@@ -156,7 +156,14 @@ def _label(name: str, stack_id: str) -> str:
 
 
 def _host_below(domain: BaseDomain, label: str) -> Wanted:
-    return Wanted(f"{label}.{domain.base}", label, domain.id, label, (), sso=False)
+    return Wanted(
+        host=f"{label}.{domain.base}",
+        nice_id=label,
+        domain_id=domain.id,
+        subdomain=label,
+        targets=(),
+        sso=False,
+    )
 
 
 def _tried(feature: str, work: Callable[[], None]) -> Result:
@@ -365,7 +372,10 @@ class _Port(_TestResource):
         is_spoken_for: Callable[[Port], bool],
     ) -> None:
         label = _label(f"self-test-{protocol}", stack_id)
-        super().__init__(client, Wanted("", label, "", None, (), sso=False))
+        super().__init__(
+            client,
+            Wanted(host="", nice_id=label, domain_id="", subdomain=None, targets=(), sso=False),
+        )
         self._name = PORTS[protocol]
         ports = (Port(protocol, number) for number in PORT_NUMBERS)
         self._ports = {it.name for it in ports if not is_spoken_for(it)}

@@ -108,7 +108,15 @@ def of_port(wanted: Wanted) -> Wanted:
     """
     bare = tuple(Backend(it.ip, it.port, site=it.site, enabled=it.enabled) for it in wanted.targets)
     is_enabled = wanted.enabled and not wanted.block
-    return Wanted(wanted.host, wanted.nice_id, "", None, bare, sso=False, enabled=is_enabled)
+    return Wanted(
+        host=wanted.host,
+        nice_id=wanted.nice_id,
+        domain_id="",
+        subdomain=None,
+        targets=bare,
+        sso=False,
+        enabled=is_enabled,
+    )
 
 
 def _target_problems(target: Backend) -> Iterator[str]:
@@ -167,17 +175,17 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     for body in [*change.creates, *(body for _, body in change.updates)]:
         _refuse_unknown_fields(body, dialect.target, "a target")
     return Steps(
-        tuple(tighten),
-        tuple(_new_targets(change)),
-        tuple(
+        tighten=tuple(tighten),
+        new=tuple(_new_targets(change)),
+        old=tuple(
             WriteStep("DELETE", f"/target/{target}", "deleteTarget") for target in change.deletes
         ),
-        tuple(loosen),
-        change.wait_for_health,
-        closes,
-        access.needs_block,
-        tuple(reopen),
-        tuple(_provider_steps(live, wanted)),
+        loosen=tuple(loosen),
+        wait_for_health=change.wait_for_health,
+        closes=closes,
+        is_blocked=access.needs_block,
+        reopen=tuple(reopen),
+        provider=tuple(_provider_steps(live, wanted)),
     )
 
 
@@ -367,7 +375,7 @@ class _AccessChange:
         self.needs_block = bool(live.targets) and (locks_need_block or has_leftover_block)
         # The locks that come and go before the targets change; the others do so afterwards.
         self._locks = lock_change
-        self._early_locks = locks.LockChange(lock_change.staying, _NONE, _NONE)
+        self._early_locks = locks.LockChange(staying=lock_change.staying, going=_NONE, coming=_NONE)
         if not self._had_login:
             self._logins_between = self._logins_after
             if not locks_need_block:
@@ -398,7 +406,7 @@ class _AccessChange:
         if self._starts_rules() and self._has_closing_rule():
             fields["applyRules"] = True
         return [
-            *_lock_steps(self._early_locks.coming, self._early_locks.going),
+            *_lock_steps(coming=self._early_locks.coming, going=self._early_locks.going),
             *self._rules_closing(),
             *_update_steps(fields),
             *_email_steps(self._live.emails, self._emails_between()),
@@ -524,7 +532,13 @@ class _AccessChange:
 
 def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
     def step(name: str, body: Raw | None) -> WriteStep:
-        return WriteStep("POST", locks.ROUTES[name].path, locks.ROUTES[name].action, body, name)
+        return WriteStep(
+            method="POST",
+            path=locks.ROUTES[name].path,
+            action=locks.ROUTES[name].action,
+            body=body,
+            lock=name,
+        )
 
     return [
         *(step(name, None) for name in sorted(coming)),

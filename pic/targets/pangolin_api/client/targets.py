@@ -73,7 +73,12 @@ def compare(
             kept = {name: match.fields[name] for name in fields & match.fields.keys()}
             updates.append((match.id, {**kept, **body}))
     deletes = tuple(row.id for row in unmatched)
-    return TargetChanges(tuple(creates), tuple(updates), deletes, has_checks and bool(deletes))
+    return TargetChanges(
+        creates=tuple(creates),
+        updates=tuple(updates),
+        deletes=deletes,
+        wait_for_health=has_checks and bool(deletes),
+    )
 
 
 def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:

@@ -129,7 +129,7 @@ class ResourceUpdate:
                 raise
             message = f"{error}. {outcome}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
-        return lag.Lag(self._access_pause, self._route_pause)
+        return lag.Lag(access=self._access_pause, routes=self._route_pause)
 
     def _settle_temporary_block(self) -> str:
         """Lift the block if a new value of a lock was plainly refused, and say how it is."""
