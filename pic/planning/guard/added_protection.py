@@ -5,6 +5,9 @@ host. They can still protect it, and so can the Gateways that it was published t
 namespace can only if it is about to get the host at that Gateway. Behind a proxy, pic may not know
 the owner in a rebuilt cluster. Then a source that names the same proxy can close the host, but
 gives it no way in of its own.
+
+A *source* is an Ingress or a route that asks for a host. A *lock* is a password, a PIN or basic
+authentication. A *withheld* host is one that the guard blocks or leaves unpublished for now.
 """
 
 from collections import defaultdict
@@ -128,7 +131,11 @@ def _requested_protection(
 
 
 class _Protectors:
-    """Finds the sources and Gateways that may add protection to a live host."""
+    """Finds the sources and Gateways that may add protection to a live host.
+
+    Attributes:
+        refused: The hosts that planning has refused to each source, by the source's key.
+    """
 
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
         self._snapshot = request.snapshot
@@ -175,9 +182,11 @@ class _Protectors:
         return selection.class_of(source) in proxy.classes
 
     def _is_next_owner_at_gateway(self, source: Ingress, host: HostSubject) -> bool:
-        """Say whether the settings give a host to a route that its Gateway serves there already.
+        """Say whether a source's namespace is about to get a host at the host's present Gateway.
 
-        Another hold may delay that move. Meanwhile the route's login and its block count.
+        The plan must give the host to that namespace, and `pic:hostPolicy` or the limit on moves
+        must allow moves. A held change may still delay the move. The Gateway serves the new route
+        already, so its login and its block count meanwhile.
         """
         planned = host.planned
         if planned is None or source.namespace not in planned.tenants:
@@ -185,6 +194,7 @@ class _Protectors:
         settings_allow_move = self._settings.host_policy is not None or self._memory.limits.moves
         if not settings_allow_move:
             return False
+        # Only a host behind a Gateway has `tenants`, and its first owner is that Gateway.
         return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
 
     def gateways(self, host: HostSubject) -> list[Ingress]:

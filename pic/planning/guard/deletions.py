@@ -3,7 +3,11 @@
 Such a host is *closed* in place of being deleted: pic blocks it, and holds the change as `removed`.
 Its entry in the register stays as it was, so the host opens again as soon as a source of its
 namespace can be deployed. A removal that is held for another cause stays online, and its hold
-names the loss. `pic.planning.ownership.hand_made` says what counts.
+names the loss. `pic.planning.ownership.hand_made` says what counts, such as a password that someone
+has set in Pangolin's dashboard.
+
+A *held* change waits until a user approves it with its *digest*, a hash of the change. The
+*register* is pic's memory between runs, and a *source* is an Ingress or route that asks for a host.
 """
 
 from collections import defaultdict
@@ -66,10 +70,11 @@ class Deletions:
     """Examines each resource that the guard would otherwise let a run delete.
 
     Attributes:
-        at_stake: The hosts that a run has to read whole for this.
+        at_stake: The hosts whose settings a run must read in full, to know what a deletion loses.
         changes: The changes that need an approval, with the deletions among them.
         postponed: The moves of closed hosts. They are offered only once the host is deleted.
-        closing: The version of the entry of each open host that is closed in place of its removal.
+        closing: The hosts that are open and get closed in place of their removal, each with the
+            version of its entry in the register.
     """
 
     def __init__(
@@ -99,7 +104,11 @@ class Deletions:
         self.changes = [change for of_subject in by_id.values() for change in of_subject]
 
     def _of_removal(self, host: HostSubject, changes: list[GuardedChange]) -> list[GuardedChange]:
-        """Return the changes to hold for a host that no source keeps, given those found so far."""
+        """Return the changes to hold for a host that no source keeps, given those found so far.
+
+        If the removal would pass, but would lose something, a held deletion replaces `changes`.
+        Those are then added to `postponed`.
+        """
         if any(it.verdict in REMOVALS for it in changes):
             return [self._held_anyway(it, host) for it in changes]
         if host.live is None or self._verdicts.is_deleted_on_purpose(host):
@@ -116,7 +125,10 @@ class Deletions:
         return [self._held_deletion(host, reason, loss)]
 
     def _held_anyway(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
-        """Return a removal that is held for another cause, with what its approval would lose."""
+        """Return a removal that is held for another cause, with what its approval would lose.
+
+        A change that is no removal is returned as it is.
+        """
         if change.verdict not in REMOVALS:
             return change
         change = _with_loss_named(change, self._loss(host))
@@ -125,15 +137,20 @@ class Deletions:
     def _of_replacement(
         self, host: HostSubject, changes: list[GuardedChange]
     ) -> list[GuardedChange]:
-        """Return the changes to hold for a host that turns private or public, as above."""
-        # The offer of such a move has said that the host gets a new resource.
+        """Return the changes to hold for a host that turns private or public.
+
+        Pangolin needs a new resource for that, so the old one is deleted. `changes` are those found
+        for the host so far. They are returned as they are if the deletion loses nothing.
+        """
+        # Whoever has approved the host's move was told that the host gets a new resource.
         if host.id in self._desired.approved_moves or self._verdicts.is_preview(host):
             return changes
         loss = self._loss(host)
         if not loss:
             return changes
         if host.live and host.live.policy.private:
-            # To leave the private network is a widening, which no limit may now let through.
+            # A host that leaves the private network lets more visitors in. Because of the loss,
+            # that needs an approval even if it is within the limit on such changes.
             within_limit = [
                 it for it in self._verdicts.unapproved_widenings if it.subject.id == host.id
             ]
@@ -145,12 +162,13 @@ class Deletions:
         # it could not keep the approval of only some.
         reason = f"a private host needs a new resource. Deleting the public one {loss}"
         reason = ". Besides, ".join((reason, *(it.reason for it in changes)))
+        # `tokens` are what the register notes once a change at the host's proxy is approved.
         tokens = tuple(token for it in changes for token in it.tokens)
         deletion = self._held_deletion(host, f"{reason}. {_UNDO_PRIVATE}", loss)
         return [replace(deletion, tokens=tokens)]
 
     def _loss(self, host: HostSubject) -> _Loss:
-        """Return what the deletion of a host would lose."""
+        """Return what the deletion of a host would lose, and add the host to `at_stake`."""
         live = host.live
         # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
         if live is None or not live.is_observed or live.port:
@@ -161,6 +179,7 @@ class Deletions:
 
     def _held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
         """Return the held deletion of a host that is closed in the meantime."""
+        # A run that would remove every host is refused as a whole, and closes no further host.
         is_refused = self._verdicts.nothing_survives and not host.is_closed
         change = replace(removal(Verdict.REMOVED, host, reason), loses=loss.in_digest)
         return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else _CLOSED)
@@ -227,4 +246,5 @@ def _closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
         return entry
     # A host that only changes its visibility has never counted towards the limit on removals.
     is_exempt = host.planned is not None or verdicts.is_exempt(host)
+    # Only removals by `GoneBy.PIC` count towards that limit.
     return replace(entry, closed=now, gone_by=GoneBy.OWNER if is_exempt else GoneBy.PIC)

@@ -3,6 +3,9 @@
 pic writes a list whole or not at all. The old list stays while the new one is held, and while the
 lists of the sources merge into one that refuses everyone. A block leaves that list untouched, so
 the host is as before once the edit is undone.
+
+A *held* change waits for a user's approval. A *withheld* host is blocked or unpublished for now,
+while the register, pic's memory between runs, keeps the access that the host would have had.
 """
 
 from collections.abc import Collection
@@ -76,7 +79,11 @@ def _requested(host: HostSubject, desired: Desired, *, is_kept: bool) -> Request
 
 
 def _skips_login(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
-    """Say whether rules let everyone skip a requested login, which the requested rules do not."""
+    """Say whether the rules in force let everyone skip a login that the sources ask for.
+
+    Say that an Ingress adds `sso`, while the old list stays, and allows every address. The answer
+    is False if the requested rules let everyone in too, since the owner then wants that.
+    """
     asked_rules = asked.filled_from(in_force).rules
     return (
         asked.has_login and lets_everyone_in(in_force.rules) and not lets_everyone_in(asked_rules)

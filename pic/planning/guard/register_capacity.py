@@ -1,7 +1,8 @@
 """Leaves out the changes that do not fit into the register, so that no write fails for its size.
 
-Each bucket of the register is a ConfigMap, which holds at most 1 MiB. A host that pic cannot
-remember would have no guard, so it is not published. Entries that the register has stay in it.
+The register is pic's memory between runs, with an entry for each host and DNS record. It is split
+into *buckets*, each a ConfigMap of at most 1 MiB. A host that pic cannot remember would have no
+guard, so it is not published. Entries that the register has stay in it.
 """
 
 from collections import Counter

@@ -2,6 +2,9 @@
 
 Removals that come one by one count like removals that come at once. One namespace cannot use up
 what the others may remove, because it counts towards the total only up to its own limit.
+
+The earlier removals come from the entries of the *register*, pic's memory between runs. A removal
+that is *held* waits for a user's approval.
 """
 
 from collections import Counter
@@ -82,7 +85,8 @@ def counted(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
 def removed_at(entry: AnyEntry) -> str:
     """Return when a host or record was removed; empty if it is exposed.
 
-    A host that pic has closed counts as removed from then on, and not again when it is deleted.
+    A *closed* host is one that pic has blocked in place of deleting it. It counts as removed from
+    then on, and not again when it is deleted.
     """
     if isinstance(entry, HostEntry) and entry.closed:
         return entry.closed

@@ -3,6 +3,10 @@
 Pangolin gets a new resource for a new name, without the protection of the old one. With the old
 entry as its history, the new name is judged like a host that returns, in this run and in later
 ones. The new name may come many runs after the old one has left.
+
+The *register* is pic's memory between runs, and a *gone* entry is that of a removed host. A
+*source* is the Ingress or route that asks for a host. An entry's `unmanaged` is the protection that
+others have set in Pangolin's dashboard, and `OPEN` means none.
 """
 
 from collections.abc import Iterator, Sequence
@@ -58,7 +62,11 @@ def with_inherited_entries(
 def _protected_entries(
     removed: Sequence[str], memory: Memory, inventory: Inventory
 ) -> Iterator[HostEntry]:
-    """Yield the entry of each removed host whose protection pic remembers, with all of that."""
+    """Yield the entry of each removed host that was protected, as far as pic remembers.
+
+    If pic has read the host from Pangolin (`is_observed`), the entry also gets the protection that
+    others have set in the dashboard.
+    """
     for host in removed:
         entry = memory.register.hosts[host]
         live_objects = inventory.ours_for(host)
@@ -79,9 +87,10 @@ def _left_at(entry: HostEntry, memory: Memory) -> datetime:
 def _have_successors(
     old_names: Sequence[HostEntry], request: PlanRequest, desired: Desired, inventory: Inventory
 ) -> bool:
-    """Say whether the source of some removed hosts has published a host for each of them since.
+    """Say whether the source of some removed hosts has since published as many new hosts.
 
-    Their renames are then complete, and a further host is only a second name beside those.
+    Their renames are then complete. If old.example.com has become wiki.example.com, a later
+    docs.example.com of the same Ingress is only a second name, and inherits nothing.
     """
     memory = request.memory
     old = old_names[0]
@@ -105,12 +114,17 @@ def _is_new(resource: Resource, request: PlanRequest) -> bool:
     """Say whether no stack has a planned host now, so that it may be a renamed one."""
     if own := request.memory.last_entry(resource.host):
         return bool(own.gone)
-    # The name of a server is held only while it has no entry, and that hold shows its access.
+    # A host that takes the name of a server, such as Pangolin, is held only while it has no entry.
+    # So it must not inherit one. That hold shows the host's access anyway.
     return servers.key_of(resource.host) not in server_names.by_name(request)
 
 
 def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
-    """Say whether a source of a removed host asks for a new one. `routes` do so behind a proxy."""
+    """Say whether a source of the removed host `old` asks for the host `new`, with the same owners.
+
+    `routes` are the sources of `new` if it is behind a proxy. The register knows those of `old`
+    only by short hashes, which `mark_of` makes.
+    """
     if moves.is_move(old, new):
         return False
     if old.proxy and any(mark_of(it) in old.proxy.sources for it in routes):
@@ -142,14 +156,16 @@ def _routes_without_paths(host: Resource | LiveResource, snapshot: Snapshot) -> 
 def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
     """Return a gone entry for a new host, with the owners and the protection of the old one.
 
-    A name whose own history the guard needs gets only the protection from the dashboard.
+    The new name may have an entry of its own that the guard needs, because the name was protected
+    or had other owners. That entry stays, and gets at most the protection from the dashboard.
     """
     last = memory.last_entry(new.host)
     if last and (memory.remembers_protection(last) or moves.is_move(last, new)):
         if last.unmanaged == OPEN:
             return replace(last, unmanaged=old.unmanaged)
         return last
-    # Time and serial belong to the name: digests cover them, and the older stack wins a conflict.
+    # `since` and `serial` stay those of the new name. The digests that approve its held changes
+    # cover both, and `since` decides a conflict between stacks.
     own = memory.register.hosts.get(new.host) or HostEntry(new.host, *new.key)
     return HostEntry(
         new.host,

@@ -2,7 +2,7 @@
 
 Their verdict is `shadowing`. To publish such a name may be intended, as for the web interface of
 the Pi-hole. So it is held for an approval, and what exists already stays. `hosts.api_host` has the
-one host that no approval publishes.
+one host that no approval publishes. A *subject* is a host or a DNS record that the guard judges.
 """
 
 from collections.abc import Collection, Iterator

@@ -1,5 +1,9 @@
 """Finds the take-overs that would drop a path, or after which strangers would reach more.
 
+In a *take-over*, pic adopts a resource that someone else has made in Pangolin, because
+`pic:takeOver` names its host. Such a live resource is marked `offered`. Its *targets* are its
+backends. A *stranger* is a visitor from any address who has no credentials.
+
 In a resource from the dashboard, the targets protect too: it may publish only `/hook` of an
 application. And a target that no Ingress describes is deleted, although only Pangolin has it. Such
 a take-over waits as a whole, so its resource stays as foreign as it was.
@@ -23,10 +27,11 @@ from pic.planning.ownership.memory import PlanRequest
 def with_reach(
     changes: Sequence[GuardedChange], request: PlanRequest, hosts: HostSubjects
 ) -> list[GuardedChange]:
-    """Return the changes that need an approval, with one for each take-over that shifts reach.
+    """Return `changes`, plus a change to hold for each take-over that alters what visitors reach.
 
-    That change replaces all others of its host, and has their reasons. The register has no entry
-    for a resource that is not taken over, so it could not keep the approval of only some of them.
+    Such a take-over drops a path, or sends strangers to a new path or backend. Its change replaces
+    all others of its host, and has their reasons. The register, pic's memory, has no entry for a
+    resource that is not taken over, so it could not keep the approval of only some of them.
     """
     snapshot = request.snapshot
     found = list(changes)
@@ -48,6 +53,8 @@ def with_reach(
             continue
         new_backends = f"{gained} without {dropped}".strip() if dropped else gained
         reason = _reason(gained, dropped, is_read=detail is not None)
+        # The old targets may only seem to differ, because pic does not know that their site
+        # resolves the cluster's names. So compare again, as if every site did.
         every_site = [it.id for it in snapshot.published.sites]
         if_all_resolve = reached.compare(detail, planned, snapshot, virtual_host, every_site)
         if not if_all_resolve.gained and not if_all_resolve.dropped:
@@ -99,7 +106,8 @@ def _listed(routes: Iterable[PathRoute], planned: Resource) -> str:
 def _admits_strangers(planned: Resource, live: LiveResource) -> bool:
     """Say whether a stranger may get into a host once it has the access that its sources ask for.
 
-    A block does not count, because nothing names the new paths when it is lifted.
+    A block does not count, because nothing names the new paths when it is lifted. If pic has not
+    read the host's rules, they may let anyone in.
     """
     # pic cannot change a policy that several resources share in Pangolin.
     policy = live.policy if live.policy.shared else effective_access.after(planned, live)

@@ -2,6 +2,12 @@
 
 A host has at most two such changes: one for the end of its login or its block, and one for all
 other widenings. Reports and settings call their verdict `weakened`.
+
+A *widening* lets in someone new. pic *holds* it, which means does not deploy it, until a user
+approves it with its *digest*. That is a hash which covers the change's *difference*: what the host
+keeps and what it would get, in words. Release 0.2 hashed other words, `difference_0_2`, and its
+digests stay valid after an upgrade. A *lock* is a password, a PIN or basic authentication. A host's
+`entry` is what the register, pic's memory between runs, has of it.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -183,14 +189,15 @@ class _WidenedHost:
         The run deploys at once whatever keeps visitors out (`restrict`). So the changes are
         measured from that stricter access, and the next run finds the same changes and digests.
         """
-        # Earlier releases measured from `before`, and their digests must still approve a change.
-        # There are at most two changes, and `ends_login_or_block` tells them apart.
+        # Up to the first release of 0.2.0, pic measured from `before`, and those digests must still
+        # approve a change. There are at most two changes, which `ends_login_or_block` tells apart.
         older_differences = {
             it.ends_login_or_block: it.legacy_difference for it in self._changes(before)
         }
         # Losing protection that someone has set outside pic needs an approval whatever the limit.
         loses_unmanaged = self._loses_unmanaged(before)
-        # So does any widening of a resource that pic takes over, since others have protected it.
+        # So does any widening of a resource that `pic:takeOver` names (`offered`), since others
+        # have protected it.
         is_taken_over = bool(self.host.current and self.host.current.offered)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         own_locks = self.host.entry.access.locks
@@ -217,7 +224,8 @@ class _WidenedHost:
         current = self.host.current
         if current and not effective_access.is_replaced(self.resource, current):
             return False
-        # Widenings beyond those of pic's own settings are losses of someone else's protection.
+        # `entry.declared` is the access that pic itself has set. A widening that this does not
+        # explain is the loss of someone else's protection.
         by_annotations = needing_approval(self.host.entry.declared, self.wanted)
         return any(it not in by_annotations for it in needing_approval(before, self.wanted))
 
@@ -358,9 +366,10 @@ class _WidenedHost:
 
 
 def _waiting_rules_note(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> str:
-    """Return a sentence on the edits that would keep visitors out, and wait with a held list.
+    """Return a sentence that names the stricter rules which wait together with a held list.
 
-    It is empty if the wanted list neither has a further `deny` nor drops an `allow`.
+    A user would expect a new `deny`, or the removal of an `allow`, to take effect at once. The
+    result is empty if the wanted list has no such edit.
     """
     edits = [f"adding {it}" for it in wanted if it.action == DENY and it not in kept]
     for old in kept:

@@ -1,7 +1,8 @@
 """Finds the changes that would send visitors around a login or an address list of a proxy.
 
 A new class or `target` changes only the backend of a host, so its access in Pangolin looks the
-same. The register remembers the filters of the old proxy, since the settings may no longer name it.
+same. The register, pic's memory between runs, has the filters of the old proxy, since the settings
+may no longer name that proxy. A *virtual host* is the routes and filters of a proxy for one host.
 """
 
 from pic.model.notices import Verdict, digest_of
@@ -17,7 +18,7 @@ from pic.planning.ownership import moves
 def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
     """Return a register entry with the logins and other filters that visitors pass at a proxy.
 
-    It keeps the filters of `before`, if that entry is for the same proxy.
+    The result also has the filters of `before`, an earlier entry, if that is for the same proxy.
     """
     logins = {it.filter.name for it in virtual_host.filters if it.is_check}
     # A plugin that the settings list as `trusted` counts too, since it may be a login.
@@ -33,11 +34,12 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
 def change(
     host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
 ) -> GuardedChange | None:
-    """Return a widening if a host's new backend lacks a filter of its old proxy; else None.
+    """Return a change to hold if a host's new backend lacks a filter of its old proxy; else None.
 
-    The host may go to another proxy or straight to its backends. A lost login always counts, and
-    another lost filter only if Pangolin lets strangers in. There is no widening if the host is held
-    anyway.
+    Say that Traefik asks for a login at wiki.example.com, and the host would now lead to another
+    proxy or straight to its Service. A lost login always counts. Another lost filter counts only if
+    Pangolin lets in strangers, who have no credentials. The result is None if the plan keeps the
+    host as it is live (`planned.held`).
     """
     # `before` has the address, logins and other filters of the old proxy, and `after` of the new.
     before = host.entry.proxy

@@ -2,8 +2,11 @@
 
 `missed_filters` follows each filter by itself. This module also follows whether a route has any
 login at all, for which an external check counts too. That shows the losses that block a host, and
-it is all that the registers of releases up to 0.4 know. `route_marks` says how a route is
-recognised.
+it is all that the registers of releases up to 0.4 know.
+
+The *register* is pic's memory between runs. It recognises a route by *marks*: one for the route's
+host, and short hashes of its object and its paths (see `route_marks`). A *stranger* is a visitor
+from any address who has no credentials.
 """
 
 from collections.abc import Collection, Sequence
@@ -56,13 +59,20 @@ class ProxyLogins:
 
     @property
     def without_login(self) -> list[ProxyRoute]:
-        """Those of them whose loss may block the host: a sure login, or the last check."""
+        """The routes in `lost` for which pic may block the host.
+
+        Each has lost a filter that surely was a login, or the last of its logins and external
+        checks.
+        """
         missing = (route for it in self.filters.missed if it.is_login for route in it.routes)
         return [*self.opened, *missing]
 
     @property
     def token(self) -> str:
-        """A hash of the routes in `lost`, their paths and their missed filters, for an approval."""
+        """The hash that the register keeps once a user has approved exactly this loss.
+
+        It covers the routes in `lost`, their paths, and the names of the filters that they lost.
+        """
         routes = (it.shown for it in by_object(self.lost))
         return digest_of(*routes, *sorted(it.name for it in self.filters.missed))
 
@@ -124,7 +134,7 @@ def compared(
     # A change of the proxy is a matter for `bypasses`.
     if before is None or before.address != virtual_host.proxy.address:
         before = ProxyEntry(address="")
-    # Release 0.3 has stored only the names.
+    # Release 0.3 stored the names of the logins, but no marks. They count for the whole host.
     if before.logins and not before.protected:
         before = replace(before, protected=(HOST_MARK,))
     routes = RouteMarks(virtual_host, owners)

@@ -1,7 +1,12 @@
 """Follows each filter of a proxy that is not harmless, and finds the routes that it has left.
 
 pic cannot tell what a plugin or a Middleware from a file does, nor whether the filters that stay do
-its job too. So each one is missed by itself, unless something new takes its place.
+its job too. So pic reports each filter that leaves a route as *missed*, unless a new filter takes
+its place.
+
+The *register*, pic's memory between runs, keeps each filter with the *marks* of its routes. Those
+stand for a route's host, object and paths (see `route_marks`). A *stranger* is a visitor from any
+address who has no credentials.
 """
 
 from collections.abc import Collection, Sequence
@@ -93,7 +98,8 @@ class FilterHistory:
         filter_ids = self._routes_by_filter.keys() | self._remembered_marks.keys()
         for filter_id in sorted(filter_ids, key=self._most_important_first):
             name, kind = filter_id
-            # pic blocks a host for an address list, and the end of that block is a hold already.
+            # pic blocks a host for an address list, and the end of that block needs an approval
+            # already. If the list were remembered, its removal would need a second one.
             is_new_list = (
                 kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_marks
             )
@@ -120,10 +126,11 @@ class FilterHistory:
         return kind != FilterKind.LOGIN, filter_id not in self._routes_by_filter, filter_id
 
     def _is_followed(self, filter_id: FilterId) -> bool:
-        """Say whether pic follows a filter.
+        """Say whether pic follows a filter from run to run, to notice when it leaves a route.
 
-        An unread object counts only while pic may not list its kind. Otherwise it does not exist,
-        and the proxy does not serve its route, or it now counts with the kind that it has.
+        pic follows every filter but one: an unread object, such as a Middleware, whose kind pic may
+        list. Either that object does not exist, so the proxy does not serve its route, or pic can
+        read the object by now, and follows it under its real kind.
         """
         name, kind = filter_id
         return kind != _UNREAD or _object_kind(name) in self._unlisted
@@ -158,6 +165,7 @@ class FilterHistory:
         """Return the routes for which only a later run can tell whether a filter is missed."""
         name, kind = filter_id
         left = self._left_routes.get(filter_id, [])
+        # Nobody reaches a blocked host, so the loss matters only once the block ends.
         if self._policy.blocked:
             return [*left]
         if kind == _UNREAD:
@@ -177,7 +185,8 @@ def may_replace_login(found: RouteFilter, before: ProxyEntry) -> bool:
     """Say whether a filter may stand in for a login that has left its route.
 
     That is a login or an external check, or else a filter that is new at the host, such as a
-    plugin. pic warns about such a filter. A trusted one has no warning, and may only set headers.
+    plugin, since pic warns about such a filter. A filter that the settings list as `trusted` does
+    not count: it causes no warning, and might do no more than set headers.
     """
     if found.is_check:
         return True

@@ -1,4 +1,9 @@
-"""Words the warnings about what visitors of a host reach already at its proxy."""
+"""Words the warnings about what visitors of a host reach already at its proxy.
+
+An *offer* is a change at a proxy that is in effect already, such as a new route, so pic cannot hold
+it. pic warns instead, and offers a *digest*: a hash with which a user accepts the change, and so
+ends the warning. The *cause* of an offer names its routes or filters, which many hosts may share.
+"""
 
 from collections.abc import Sequence
 
@@ -28,7 +33,11 @@ class ProxyOffers:
     def warning(
         self, reason: Reason, about: Ref, host: str, message: str, offer: GuardedChange | None
     ) -> Notice:
-        """Return a warning that begins with `message`, and ends with how to approve its offer."""
+        """Return a warning that begins with `message`, and ends with how to approve its offer.
+
+        `offer` is None for a host that only a held change keeps at its proxy. The warning then
+        points to that change.
+        """
         if offer is None:
             message += ". The host stays at this proxy until you approve its held change"
             return Notice(reason, about, message, host)

@@ -1,6 +1,9 @@
 """Finds the routes that a proxy would expose at a public host, and that need an approval.
 
-That is each route that has not opted in, or that `pic:hostPolicy` does not allow.
+That is each route that has not opted in, or that `pic:hostPolicy` does not allow. A proxy such as
+Traefik serves every route of a host, and not only those of its *sources*, the objects that ask pic
+for the host. A *served object* is an Ingress, HTTPRoute or IngressRoute with routes at the host.
+Its `mark` is a short hash of its name. A *token* is a text that stands for an approved thing.
 """
 
 from collections.abc import Collection, Iterator
@@ -68,7 +71,8 @@ class OptIns:
             policy: Whom Pangolin lets into the host.
             sources: The objects that ask for the host, and so need no approval.
             owners: The namespaces that own the host.
-            needing_own_opt_in: The `mark` of each route that its namespace does not opt in for.
+            needing_own_opt_in: The `mark` of each object that does not opt in merely by being in an
+                owner's namespace.
         """
         for served in virtual_host.served:
             if served.about in sources or _only_redirects(served):
@@ -106,7 +110,8 @@ class OptIns:
         """Say whether an object may be exposed, and asks for no more protection than the host has.
 
         It opts in with `enabled: "true"`. Without that annotation, it must be an HTTPRoute of a
-        Gateway in `pic:gateways`, or have the proxy's class in a namespace that owns the host.
+        Gateway in `pic:gateways`, or have the proxy's class and `opts_in_by_namespace`. The caller
+        grants that to objects in a namespace that owns the host.
         """
         route = next((it for it in served.routes if _is_meant_for(it, proxy)), served.routes[0])
         options = self._options(route)
@@ -154,8 +159,9 @@ def _options(route: ProxyRoute) -> IngressOptions:
 def _exposed_item(served: ServedObject, policy: AccessPolicy, words: str) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
-    An approval that was given while the host kept strangers out does not cover them. Nor does
-    one for the few whom a rule lets skip the login cover everyone.
+    The item needs more tokens the more visitors Pangolin lets in. So an approval that was given
+    while the host had a login no longer suffices once a rule lets strangers skip that login. An
+    approval for those strangers in turn does not suffice once the host is public.
     """
     written = served.routes[0].annotations.items()
     pic_annotations = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
@@ -171,15 +177,17 @@ def _exposed_item(served: ServedObject, policy: AccessPolicy, words: str) -> Exp
 def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
     """Return the `mark` of each served object that has paths beyond those of a host's sources.
 
-    A rule of an Ingress without `http` stands for the whole host. A default backend opts nothing
-    in, and the solver of a certificate challenge exposes nothing.
+    If the source asks for `/blog`, another Ingress with `/admin` goes beyond it. A rule of an
+    Ingress without `http` stands for the whole host. A default backend opts nothing in, and the
+    solver of a certificate challenge exposes nothing.
     """
     opted_in = []
     for served in virtual_host.served:
         for route in served.routes:
             if served.about in sources and not route.is_default:
                 opted_in += [PathRoute(replace(it, conditional=False)) for it in route.rule.paths]
-    # Whoever writes the same prefix means the same paths, although proxies differ on `/apiary`.
+    # Proxies differ on whether the prefix `/api` matches `/apiary`. Still, an object that writes
+    # the same prefix as a source means the same paths.
     prefixes = {it.match.path for it in opted_in if it.match.kind is MatchKind.ELEMENTS}
     beyond = set()
     for served in virtual_host.served:

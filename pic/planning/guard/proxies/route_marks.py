@@ -1,9 +1,13 @@
 """Recognises the routes that a filter stood in front of, even if they have changed since.
 
-A route has three *marks*, for its host, its object and its path. The register remembers each path
-with the filter, and the objects and hosts whose routes all have it. The filter has left once only
-routes without it have such a mark. So pic notices that even if the route is renamed, returns or
-moves, and an owner can still add an open path beside a filter.
+A route has three kinds of *marks*: `HOST_MARK` for its host, and short hashes of its object and of
+each path. With each filter, the register (pic's memory between runs) keeps the marks of the paths
+behind the filter, and of each object and host whose routes all have the filter. The filter has
+*left* once such a mark belongs only to routes without the filter.
+
+Say that `/admin` of wiki.example.com has a login. If `/admin` later has none, pic notices that,
+even if its Ingress was renamed or created again. The owner can still add an open `/health` beside
+the protected `/admin`.
 """
 
 from collections.abc import Collection, Iterable
@@ -21,8 +25,8 @@ class RouteMarks:
     Several methods take `covered`: the routes that have the filter in question.
 
     Attributes:
-        filters: Those of each route. A route without a backend is left out, because it only
-            redirects, or only opts in.
+        filters: The filters in front of each route. A route without a backend is left out, because
+            it only redirects, or only opts in.
     """
 
     def __init__(self, virtual_host: VirtualHost, owners: Collection[str]) -> None:
@@ -43,12 +47,19 @@ class RouteMarks:
         return self.of(route for route in self._marks if route not in covered)
 
     def left(self, before: Iterable[str], covered: Collection[ProxyRoute]) -> list[ProxyRoute]:
-        """Return the routes that a filter has left, given the marks that it had `before`."""
+        """Return the routes that a filter has left, given the marks that it had `before`.
+
+        Each of them has one of those marks, which no route with the filter has any more.
+        """
         vacated = set(before) - self.of(covered)
         return [route for route, marks in self._marks.items() if not vacated.isdisjoint(marks)]
 
     def to_remember(self, covered: Collection[ProxyRoute]) -> list[str]:
-        """Return the marks that the register keeps for a filter, those of paths last."""
+        """Return the marks that the register keeps for a filter.
+
+        Those are the marks that only routes with the filter have, and the marks of the owners'
+        paths behind the filter. The latter come last, so a caller that lacks room drops them first.
+        """
         exclusive = self.of(covered) - self.of_others(covered)
         # Only an owner's filter counts beside an open route, or a guest could get the host blocked.
         of_owners = (route for route in covered if route.about.namespace in self._owners)
@@ -65,4 +76,5 @@ def _marks(route: ProxyRoute, host: str) -> set[str]:
 
 
 def _path_marks(route: ProxyRoute) -> set[str]:
+    """Return a short hash of each path of a route."""
     return {digest_of(it)[:8] for it in route.shown}

@@ -3,6 +3,21 @@
 An unapproved route, an unknown filter or a lost filter holds a host before strangers can reach it.
 Once they can, the proxy serves each change at once, and pic mostly warns. It blocks a host only for
 an address list, for an unknown filter on a new route of the host's owner, and for a lost login.
+
+The words of this module:
+
+- A *virtual host* is all that a proxy, such as Traefik, has for one host: its routes, and the
+  *filters* in front of them, such as logins and address lists.
+- A *stranger* is a visitor from any address who has no credentials.
+- A change is *held* if pic does not deploy it until a user approves it with its *digest*, a hash.
+  `Resource.held` says that the run declares a host as it is live, and not as its sources ask.
+- An *offer* is a change that is in effect already. Its approval only ends a warning.
+- The *register* is pic's memory between runs, with one entry for each host.
+- A *token* is a short text that stands for one approved thing, such as a path of a namespace, or a
+  filter with its content. A resource and its entry keep their tokens in the field `shared`.
+- A *mark* is a short hash by which the register recognises a route.
+- A *withheld* host is blocked or unpublished by the guard, while its entry keeps its real access.
+- An *unlisted* kind is one, such as Middleware, whose objects pic has no permission to list.
 """
 
 from collections import defaultdict
@@ -57,9 +72,13 @@ class SharedHostGuard:
         self.offers: list[GuardedChange] = []
         # The hosts that are blocked until the loss of their proxy's login is approved.
         self._blocked_for_lost_login: set[str] = set()
+        # With `pic:foreignProtection: hold`, a lost login can block its host, and an unlisted kind
+        # needs an approval.
         self._is_strict = request.settings.foreign_protection is ForeignProtection.HOLD
+        # An older CRD of the operator has no field for a block.
         self._can_block = request.snapshot.schema.protection
         for planned in hosts.planned.values():
+            # A closed host is blocked in place of being deleted, so nobody reaches its proxy.
             stays_closed = planned.held and planned.host in hosts.closed
             if not stays_closed:
                 self._judge(planned)
@@ -106,7 +125,7 @@ class SharedHostGuard:
     def _judge_new(self, planned: Resource, virtual_host: VirtualHost, *, is_behind: bool) -> None:
         """Hold a host that is new at its proxy, or gets new owners, for what it would expose there.
 
-        `is_behind` says that it leads to that proxy already.
+        `is_behind` says that the live host leads to that proxy already, so only its owners change.
         """
         unapproved = self._unapproved_as_new(planned, virtual_host, counts_unlisted=self._is_strict)
         if not unapproved.items:
@@ -166,12 +185,19 @@ class SharedHostGuard:
         self.changes += [replace(it, parts=frozenset(Part)) for it in to_hold]
 
     def _loss_blocks_host(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
-        """Say whether a lost login blocks its host, which only that of an owner's route does."""
+        """Say whether pic blocks a host because a route at its proxy has lost a login.
+
+        Only a route in an owner's namespace counts, or any namespace could get the host blocked.
+        """
         is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.without_login)
         return is_by_owner and self._is_strict and self._can_block
 
     def _is_kept_at_old_proxy(self, host: str, virtual_host: VirtualHost) -> bool:
-        """Say whether a hold keeps a host at a proxy that its sources leave, and nobody judged."""
+        """Say whether a host stays at this proxy only because of a hold.
+
+        Its sources ask for another backend, or no longer ask for the host. `_judge` looks only at
+        the planned backend, so it has not judged this proxy.
+        """
         return not self._leads_to(self._hosts.planned.get(host), virtual_host)
 
     def _leads_to(self, host: Resource | LiveResource | None, virtual_host: VirtualHost) -> bool:
@@ -184,6 +210,7 @@ class SharedHostGuard:
 
         They are judged under the access that the sources ask for, so a hold hides no loss.
         """
+        # `last_entry` also finds a protected host that was removed, and may return without a login.
         entry = self._request.memory.last_entry(resource.host)
         policy = self._policy(self._hosts.planned.get(resource.host, resource))
         before = entry.proxy if entry else None
@@ -194,10 +221,10 @@ class SharedHostGuard:
     def _unapproved_as_new(
         self, resource: Resource, virtual_host: VirtualHost, *, counts_unlisted: bool
     ) -> Unapproved:
-        """Return what needs an approval before visitors get to a host.
+        """Return the routes and filters that need an approval before a host gets new visitors.
 
-        With `counts_unlisted`, that includes the kinds that pic may not list, such as Middlewares,
-        since they may hide routes or filters.
+        With `counts_unlisted`, one more item stands for the kinds that pic may not list, such as
+        Middlewares, since they may hide routes or filters.
         """
         approved = self._approved_tokens(resource)
         unlisted_kinds = self._opt_ins.unlisted
@@ -211,17 +238,20 @@ class SharedHostGuard:
         return replace(unapproved, routes=[*unapproved.routes, ExposedItem.of_unread(token, words)])
 
     def _current_entry(self, resource: Resource) -> HostEntry | None:
-        """Return a host's entry in the register; None if it is gone or belongs to other owners."""
+        """Return a host's entry in the register, if the host still exists and keeps its owners.
+
+        The result is None if the host is new or was removed, or if `resource` gives it new owners.
+        """
         entry = self._request.memory.entry(resource.host)
         if entry is None or entry.gone or moves.changes_owners(entry, resource):
             return None
         return entry
 
     def _approved_tokens(self, resource: Resource) -> set[str]:
-        """Return the tokens of the routes and filters that were approved for a host.
+        """Return the tokens of the routes and filters that users have approved in earlier runs.
 
-        The register keeps them in `shared`, so that nobody is asked twice, even if the host
-        returns.
+        The host's entry in the register keeps them, so that nobody is asked twice. They still count
+        if a removed host returns within 30 days. New owners of the host inherit no approval.
         """
         memory = self._request.memory
         # This finds a host that exists or whose name is still reserved, even in another stack.
@@ -236,7 +266,11 @@ class SharedHostGuard:
         return set(entry.shared)
 
     def _owners(self, resource: Resource) -> Collection[str]:
-        """Return the namespaces that own a host."""
+        """Return the namespaces that own a host.
+
+        Behind a Gateway, those are its `tenants`, since the resource is in the Gateway's namespace.
+        If the resource names none, the register may know the owners.
+        """
         entry = self._current_entry(resource)
         if resource.tenants:
             return resource.tenants
@@ -275,7 +309,8 @@ class SharedHostGuard:
         before = entry.proxy if entry else None
         owners = self._owners(resource)
         sources = set(self._sources(resource))
-        # A former source has withdrawn its opt-in.
+        # A route that once asked for the host and has stopped has withdrawn its opt-in. Being in an
+        # owner's namespace is then not enough.
         needing_own_opt_in = set(before.sources if before else ())
         if is_new:
             needing_own_opt_in |= opt_ins.beyond_sources(virtual_host, sources)
@@ -344,7 +379,14 @@ class SharedHostGuard:
         *,
         is_reported: bool,
     ) -> None:
-        """Do so for one host behind a proxy. `is_reported` is as in `_block_for_filters`."""
+        """Record the approvals and the state of the proxy for one host, and block it if necessary.
+
+        Args:
+            builder: What the run declares. It is changed in place.
+            virtual_host: The routes and filters that the proxy has for the host.
+            approved: The host's tokens, from the register and from the approvals of this run.
+            is_reported: Whether a held change already tells the user of the host's unknown filters.
+        """
         host = virtual_host.host
         resource = builder.resources[host]
         unapproved = self._unapproved(resource, virtual_host, approved)
@@ -383,11 +425,15 @@ class SharedHostGuard:
     def _tokens_to_keep(
         self, resource: Resource, virtual_host: VirtualHost, approved: set[str]
     ) -> tuple[str, ...]:
-        """Return the approval tokens that the register must keep for a host."""
+        """Return the approval tokens that the register must keep for a host.
+
+        `still_approved` chooses them, given all that would need an approval if the host were new.
+        """
         if not approved:
             return ()
         present = self._unapproved(resource, virtual_host, approved=set(), is_new=True).items
-        # Pangolin may keep strangers away from a filter for now.
+        # Pangolin may keep strangers away from a filter for now. Its approval must last anyway, so
+        # add the filters that they would reach if the host had no protection (`OPEN`).
         present += map(ExposedItem.of_filter, virtual_host.unknown(OPEN))
         return tuple(sorted(still_approved(approved, present, is_held=resource.held)))
 
@@ -453,12 +499,15 @@ class SharedHostGuard:
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
 
     def _withhold(self, builder: PlanBuilder, resource: Resource) -> None:
-        """Block a host, but give the register its access, so the block ends when its cause does."""
+        """Block a host in Pangolin, while the register keeps the access that it would have had.
+
+        The block so ends with its cause, and lifting it needs no approval of its own.
+        """
         host = resource.host
         builder.block(self._hosts.known.get(host), host, self._policy(resource))
 
     def _about(self, resource: Resource) -> Ref:
-        """Return the object to which a notice about a host is attached."""
+        """Return the object to which a notice about a host is attached: its first source."""
         named = (*self._sources(resource), *(it.about for it in resource.owners))
         return named[0] if named else Ref("Host", "", resource.host)
 
@@ -572,12 +621,13 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
     if route_filter.filter.kind in UNVERIFIED:
         return False
     # pic cannot tell if the filter may not apply (`doubt`), or if the register lacks the routes. It
-    # lacks them after an earlier release, and after a run that could not list their kind.
+    # lacks them after a run of release 0.2 or older, and after one that could not list their kind.
     if route_filter.doubt or before is None or route.about.kind in before.public:
         return False
     # A known filter of the Gateway already stood in front of the host's other public routes.
     is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.source.filters
     if is_of_gateway and route_filter.filter.name in before.filters and before.public:
         return False
+    # If strangers already passed this filter at these paths, the route has only been renamed.
     was_passed = ExposedItem.of_filter(route_filter).approvals <= set(before.public)
     return not was_passed and mark_of(route.about) not in before.public

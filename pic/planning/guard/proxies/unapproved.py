@@ -2,6 +2,9 @@
 
 An approval is for a path of a namespace at one host, and for a filter also for its content. It does
 not name the route, so it survives if the route is renamed or created again.
+
+The *register*, pic's memory between runs, stores each approval as a *token*, a short text that is
+mostly a hash. A *digest* is the hash with which a user approves a change that pic holds back.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -23,9 +26,10 @@ class ExposedItem:
     """A route or a filter that visitors of a host reach only after an approval.
 
     Attributes:
-        token: Names it in a digest. Up to release 0.3, the register kept this as the approval.
-        approvals: The tokens that the register keeps once it is approved.
-        cause: Its name, which is the same at every host.
+        token: Names the item in a digest. Up to release 0.3, the register kept this token as the
+            approval, so it still counts as one.
+        approvals: The tokens that the register keeps once the item is approved.
+        cause: The name of the route or filter, which is the same at every host.
         words: Describes a route in a message.
     """
 
@@ -52,10 +56,12 @@ class ExposedItem:
 def still_approved(
     approved: set[str], present: Iterable[ExposedItem], *, is_held: bool
 ) -> set[str]:
-    """Return the tokens that the register keeps of `approved`, in today's form.
+    """Return the tokens that the register keeps for a host, given its `approved` tokens.
 
-    `present` has all that needs an approval at the host now. A held host keeps every token, since
-    it may need them for its next proxy.
+    `present` has all items that need an approval at the host now. Each approved one keeps its
+    `approvals`, which also replace a token of release 0.3. A token that begins with `LASTING` stays
+    even while its route is absent, unless there are too many. A host that the run keeps as it is
+    (`is_held`) keeps every token, since it may need them for its next proxy.
     """
     needed = {token for it in present if it.is_approved(approved) for token in it.approvals}
     if is_held:
@@ -115,7 +121,8 @@ class Unapproved:
         """
         items = self.items
         tokens = dict.fromkeys(it.token for it in items)
-        # Earlier releases asked for no approval of these filters, so their digests lack them.
+        # Release 0.2 asked for no approval of an external check or an unread proxy. Its digests
+        # still approve the change, so `difference_0_2` is what it hashed, without those tokens.
         unverified = {it.token for it in self.virtual_host.unverified(OPEN)}
         tokens_0_2 = [it for it in tokens if it not in unverified]
         return GuardedChange(
