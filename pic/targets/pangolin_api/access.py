@@ -1,4 +1,9 @@
-"""Translates access as code between what planning says and what Pangolin has."""
+"""Translates a host's `Access` between the form of a plan and that of Pangolin. No I/O.
+
+`Access` has the optional parts that annotations set, such as roles, rules, headers and locks (a
+password, a PIN or basic authentication). A part that is None is not managed by pic, and an empty
+part removes the value. A plan has names of roles and users, where Pangolin has ids.
+"""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -15,7 +20,7 @@ Id = TypeVar("Id", int, str)
 
 
 def of(live: model.Live, asked: Access, known: Members | None) -> Access:
-    """Return the parts of access as code that a resource has, as far as they were read.
+    """Return the live values of those parts of access that `asked` sets and Pangolin has shown.
 
     Args:
         live: The resource, with the parts that were asked for.
@@ -45,7 +50,10 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
 
 
 def _unread(live: model.Live) -> Iterator[str]:
-    """Yield the parts of which Pangolin has not said what is in force."""
+    """Yield the fields of `Access` for which Pangolin has not said what is in force.
+
+    Under a shared policy (`live.policy`), the resource's own lists do not apply.
+    """
     yield from live.unread
     if live.policy is not None:
         yield from ("roles", "users", "emails", "rules")
@@ -58,7 +66,7 @@ def _sorted(names: Iterable[str]) -> tuple[str, ...]:
 
 
 def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
-    """Return what a deployment has declared, of which the state keeps the ids of members."""
+    """Return the access that a deployment has declared, with names for the ids of members."""
     roles = wanted.roles
     users = wanted.users
     emails = wanted.emails
@@ -86,7 +94,7 @@ class Fields(Parts):
 
 
 def wanted(access: Access, known: Members | None, live: Detail | None = None) -> Fields:
-    """Return the fields of a wanted resource that say the same.
+    """Return a planned access as fields of `model.Wanted`, with ids for the names of members.
 
     Args:
         access: What is planned.
@@ -118,7 +126,13 @@ def _ids(
     live: Mapping[Id, str],
     is_unlisted: bool,  # noqa: FBT001 - one caller
 ) -> frozenset[Id] | None:
-    """Return the ids. A held host may remember one who is deleted, and so lets no one pass."""
+    """Return the ids of the roles or users in `names`; None if pic does not manage the list.
+
+    `live` has the names of the resource's present members, by id. Those that are still named keep
+    their ids, even if a name has become ambiguous. All of them stay if pic could not list the
+    organisation's members (`is_unlisted`). A name without an id is dropped: a host that stays
+    unchanged may remember a deleted member, who lets no one pass.
+    """
     if names is None:
         return None
     if not names:

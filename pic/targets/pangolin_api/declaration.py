@@ -1,4 +1,9 @@
-"""Declares planned hosts as resources of pic's own provider for Pangolin."""
+"""Declares planned hosts as resources of pic's own provider for Pangolin.
+
+A held host is one that has to stay as it is live. A lock is a password, a PIN or basic
+authentication, and its stamp names the version of the Secret with the value. The niceId is
+Pangolin's textual identifier of a resource, by which pic marks its own.
+"""
 
 from dataclasses import replace
 
@@ -61,7 +66,10 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
 
 
 def _needs_pause(resource: Resource, live: LiveResource) -> bool:
-    """Say whether access and targets change together, so that the provider has to pause."""
+    """Say whether an update changes both a host's backends and something else, such as its access.
+
+    The provider may then pause between the two writes, until the caches of the proxy expire.
+    """
     if not live.routing.is_read:
         return False
     paths = [field.path for field in live.differences(resource)]
@@ -99,7 +107,7 @@ class _Rows:
 
 
 def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
-    """Say whether a lock of a host cannot be written from its Secret, as far as the run knows."""
+    """Say whether the Secret of some lock is unread, unusable, or not in the planned version."""
     for lock, text in resource.spec.access.locks.items():
         stamp = Stamp.of(text)
         secret = secrets.get((stamp.namespace, stamp.name))
@@ -113,6 +121,11 @@ def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
 def _declaration(
     resource: Resource, rows: _Rows, live: LiveResource | None, secrets: Secrets, blocked: set[str]
 ) -> Declaration:
+    """Return the inputs of one host for the provider, and whether to import or replace it.
+
+    `blocked` has the hosts that are blocked in Pangolin now. A held host whose paths pic only
+    remembers raises a `PangolinError`.
+    """
     routing = live.routing if resource.held and live else Knowledge()
     if routing.basis is Basis.REMEMBERED:
         # Its paths are unknown, so declaring it could open more than is open now.
@@ -142,7 +155,10 @@ def _declaration(
 
 
 def _as_renamed(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:
-    """Keep the host that someone has given a resource: to move it back would publish it again."""
+    """Return `wanted` with the host name that someone has given the resource in the dashboard.
+
+    To move the resource back would publish the old name again.
+    """
     row = next(it for it in published.resources if it.id == live.pangolin_id)
     base = next((it.base for it in published.domains if it.id == row.domain_id), "")
     subdomain = row.host.removesuffix(base).rstrip(".") or None
@@ -211,6 +227,7 @@ def marker(label: str, stack_id: str) -> str:
 
 
 def _nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | None) -> str:
+    """Return the niceId to declare: one made of the stack's name, its id and a hash of the host."""
     stack = resource.labels.get(names.STACK_LABEL, "").removeprefix(f"{PROJECT}.")
     nice = naming.nice_id(stack, resource.labels.get(names.STACK_ID_LABEL, ""), host)
     own = live.pangolin_id if live else NO_ID

@@ -95,6 +95,11 @@ def connect(context: DoctorContext, settings: Settings) -> client.Client:
 
 
 def _self_test(connected: client.Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
+    """Run the self-test, which sets each feature on a resource of its own, and yield the results.
+
+    A feature that Pangolin or the key lacks fails only if this stack uses it.
+    """
+
     def is_granted_to_a_namespace(port: Port) -> bool:
         policy = settings.port_policy
         return any(allows(policy, namespace, port) for namespace in policy)
@@ -127,6 +132,7 @@ def _tls(settings: Settings) -> Finding:
 
 
 def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
+    """Yield the findings on the key, members, sites, base domains, resources and features."""
     try:
         resources = reader.resources()
         sites = reader.sites()
@@ -159,6 +165,7 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
 
 
 def _is_ours(row: PublicResource, settings: Settings) -> bool:
+    """Say whether a resource's niceId, `pic-STACK-ID-HASH`, has the id of this stack."""
     # The name of the stack is part of the marker as well, but its id tells stacks apart.
     stack_id_part = f"-{naming.prefix('', settings.stack_id).split('-')[-2]}-"
     return (
@@ -167,7 +174,11 @@ def _is_ours(row: PublicResource, settings: Settings) -> bool:
 
 
 def _key_permissions(reader: Reader, ours: Sequence[PublicResource]) -> Iterator[Finding]:
-    """Try each action by a request without content, which Pangolin refuses after the key."""
+    """Yield whether the key has the permissions of a deployment, as far as pic can try them.
+
+    A write is tried without content, which Pangolin refuses after it has checked the key. Most
+    requests need a resource, so they are tried only if this stack has one in `ours`.
+    """
     tries = {"createResource": ("PUT", f"{reader.org_path}/{reader.dialect.word}")}
     if ours:
         path = reader.path(ours[0].id)
@@ -201,6 +212,7 @@ def _members(reader: Reader) -> Finding:
 
 
 def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
+    """Check that the sites of `pic:defaultTunnel` exist, can be used, and are online."""
     listed = set(listed_sites(settings.default_tunnel))
     if not sites:
         remedy = wording.step(CreateSite(min(listed, default="")))

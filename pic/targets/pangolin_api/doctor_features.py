@@ -1,6 +1,9 @@
 """Checks what only some stacks need of Pangolin: for locks, private hosts and ports.
 
 Like the rest of the doctor it changes nothing: each write has a body that Pangolin refuses.
+
+A lock is a password, a PIN or basic authentication. An action is Pangolin's word for a permission
+of the API key. The register is the set of ConfigMaps in which pic remembers its hosts.
 """
 
 from collections.abc import Iterator, Sequence
@@ -83,7 +86,11 @@ def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
 def forbidden(
     reader: Reader, action: str, request: tuple[str, str], body: Raw | None = None
 ) -> str:
-    """Return why the key may not do something; empty if it may."""
+    """Send a request, and return Pangolin's error if the key lacks `action`; otherwise "".
+
+    `request` is the method and the path. Any other error is ignored, since writes have an invalid
+    body on purpose.
+    """
     method, path = request
     content = None if method == "GET" else (body or {})
     try:
@@ -102,6 +109,7 @@ def permissions(*actions: str) -> str:
 def _locks(
     reader: Reader, routes: Sequence[locks.LockEndpoint], ours: Sequence[PublicResource]
 ) -> Iterator[Finding]:
+    """Yield whether the key may set each lock in `routes`, tried on a host of this stack."""
     actions = permissions(*(route.action for route in routes))
     row = next((it for it in ours if it.http), None)
     if row is None:
@@ -118,6 +126,7 @@ def _locks(
 
 
 def _private(reader: Reader) -> Finding:
+    """Check that the key may list and create private resources."""
     try:
         count = len(private.resources(reader))
     except PangolinError as error:
@@ -146,6 +155,7 @@ def _private_names(reader: Reader) -> Iterator[Finding]:
 
 
 def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
+    """Return the public ports that Services ask for, and that the port policy allows them."""
     return {
         rule.port
         for source in assemble.snapshot(raw).ingresses
@@ -155,6 +165,7 @@ def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
 
 
 def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
+    """Yield a reminder of what public ports need on Pangolin's server, which pic cannot check."""
     asked = _asked_ports(raw, settings)
     if not asked:
         return

@@ -1,7 +1,8 @@
-"""Words the settings of a resource that change how requests reach its backends. No I/O.
+"""Describes the settings of a resource that change how requests reach its backends. No I/O.
 
-A take-over says which of them stay, and which it deletes. The value of a header may be a secret, so
-only its name shows.
+When pic takes over a resource that others made, it reports which of these settings stay, and which
+it deletes. The value of a header may be a secret, so only its name shows. A target is Pangolin's
+word for a backend on a site.
 """
 
 from collections.abc import Iterable, Iterator
@@ -23,7 +24,10 @@ _UNREAD = "the settings that pic has not read"
 
 
 def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
-    """Return the words for each setting that is not as on a new resource, by its field."""
+    """Return a phrase for each setting that is not as on a new resource, by Pangolin's field.
+
+    An example is `{"ssl": "HTTPS switched off"}`. `fields` is the resource as Pangolin answers.
+    """
     words = {}
     for option in OPTIONS:
         if option.type is BOOLEAN and _is_on(fields, option.field):
@@ -40,6 +44,7 @@ def _is_on(fields: Raw, name: str) -> bool:
 
 
 def _of_port(fields: Raw) -> Iterator[tuple[str, str]]:
+    """Yield the field and the phrase of each changed setting of a TCP or UDP resource."""
     version = integer(fields.get("proxyProtocolVersion")) or 1
     is_udp = "udp" in (fields.get("mode"), fields.get("protocol"))
     # The proxy ignores the setting for UDP.
@@ -50,6 +55,7 @@ def _of_port(fields: Raw) -> Iterator[tuple[str, str]]:
 
 
 def _of_host(fields: Raw) -> Iterator[tuple[str, str]]:
+    """Yield the field and the phrase of each changed setting of an HTTP resource."""
     titles_and_values = {
         it.field: (it.title, text(fields.get(it.field))) for it in OPTIONS if it.type is not BOOLEAN
     }
@@ -58,13 +64,13 @@ def _of_host(fields: Raw) -> Iterator[tuple[str, str]]:
         "responseHeaders": ("response headers", _header_names(fields.get("responseHeaders"))),
         "postAuthPath": ("the path after a login", text(fields.get("postAuthPath"))),
     }
-    # This field has the id of an identity provider, which would tell a reader nothing.
-    redirect = "the redirect to an identity provider" if fields.get("skipToIdpId") else ""
     words = {
         name: f"{title} ({value})" if value else ""
         for name, (title, value) in titles_and_values.items()
     }
-    words["skipToIdpId"] = redirect
+    # The value of this option is the id of an identity provider, which the phrase leaves out.
+    redirects = bool(fields.get("skipToIdpId"))
+    words["skipToIdpId"] = "the redirect to an identity provider" if redirects else ""
     if fields.get("ssl") is False:
         yield "ssl", "HTTPS switched off"
     yield from ((name, phrase) for name, phrase in words.items() if phrase)
@@ -96,6 +102,9 @@ def fates(
 
     A setting that the source replaces, a path and a rewrite are no losses here, because the changed
     fields show them.
+
+    `number` is the id of the live resource, and `resource` is its planned form. Each setting is a
+    phrase for a report, such as "the disabled target 10.0.0.5:80".
     """
     detail = published.detail(number)
     if detail is None:
@@ -140,7 +149,10 @@ def fates(
 
 
 def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[Resource]:
-    """Yield planned resources, with `losses` for a take-over and for a host with disabled rules."""
+    """Yield the planned resources, each with the dashboard's settings that it loses in `losses`.
+
+    Only a resource that pic takes over (`offered`), or one with disabled rules, gets any.
+    """
     published = snapshot.published or Published()
     lives = {it.key: it for it in snapshot.live}
     for resource in resources:
@@ -169,10 +181,11 @@ def _keeps_check(live: Backend, planned: Backend | None) -> bool:
 def _fates_of_check(
     live: Backend, planned: Backend | None, *, is_checked: bool
 ) -> Iterator[tuple[str, bool]]:
-    """Yield the settings of a target, each with whether it stays. They go with their target.
+    """Yield a phrase for the health check of a live target, with whether the check stays.
 
-    `is_checked` says that the plan has a health check of its own. On a target that stays, such a
-    check changes only what the annotations name.
+    `planned` is None if the plan deletes the target, and with it the check. `is_checked` says that
+    the plan has a health check of its own. On a target that stays, such a check changes only what
+    the annotations name.
     """
     check = f"the health check of {live.ip}:{live.port}"
     if live.health and planned is None and is_checked:

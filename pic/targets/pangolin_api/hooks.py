@@ -8,6 +8,7 @@ from pic.targets.base.hooks import Owners, TargetHooks, saying
 
 
 def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
+    """Return who gets the Events of each host: its planned sources, else its live ones."""
     ingresses = snapshot.sources_by_key()
     owners: dict[str, Sequence[Owner]] = {}
     for live in (it for it in snapshot.live if it.pangolin_id):

@@ -35,7 +35,11 @@ class PangolinHost(LiveResource):
     is_observed = True
 
     def differences(self, resource: Resource) -> Iterator[FieldChange]:
-        """Yield what differs in Pangolin, which has no labels and no owners to compare."""
+        """Yield the fields in which this live host differs from the planned `resource`.
+
+        Pangolin has no labels and no owners to compare. A take-over (`offered`), a host name that
+        someone has changed, and access that pic could not read count as differences too.
+        """
         listed_only = not self.routing.is_read
         for change in spec_changes.between(resource.spec, self.spec, listed_only=listed_only):
             # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
@@ -50,7 +54,7 @@ class PangolinHost(LiveResource):
             yield UNKNOWN_ACCESS
 
     def knowledge(self, part: Part) -> Knowledge:
-        """Return how pic knows a part of `policy`."""
+        """Return whether a part of `policy` was read, is only remembered, or is unknown."""
         if why := self.policy.unread(part):
             return Knowledge(Basis.UNKNOWN, why=why)
         if part in self.policy.remembered:
@@ -59,7 +63,7 @@ class PangolinHost(LiveResource):
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who gets in: what pic has found, with the switches of `spec`."""
+        """Who gets in: what pic has found in Pangolin, with the on/off settings of `spec`."""
         own = self.spec.policy
         if self.found is None:
             return own

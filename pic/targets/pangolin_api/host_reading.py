@@ -1,4 +1,8 @@
-"""Reads single resources of Pangolin, each as deeply as its question asks."""
+"""Reads single resources of Pangolin, for what its list of resources does not show.
+
+A `Question` names a resource and a `DetailLevel`, from only its block and rules up to every way in.
+The answer is a `HostReading`. Its policy is everything that decides who gets into the host.
+"""
 
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -56,6 +60,10 @@ class ApiHostReader:
         return {it.question.row.id: it for it in answers if it}
 
     def _answer(self, question: Question, now: str) -> HostReading | None:
+        """Read one resource; None if it does not exist any more.
+
+        If Pangolin rejects a request, the reading has the reason in `problem`.
+        """
         try:
             if question.level in _LISTS:
                 lists = _LISTS[question.level]
@@ -94,6 +102,10 @@ class ApiHostReader:
         return cast("T", self._interned_by_repr.setdefault(repr(value), value))
 
     def _resource(self, question: Question) -> tuple[model.Live | RejectedError, AccessPolicy]:
+        """Read the settings of a resource and its policy, for the levels SETTINGS and WHOLE.
+
+        At the level WHOLE, Pangolin's refusal may stand in place of the settings.
+        """
         reader = self._reader
         row = question.row
         managed = question.managed
@@ -121,7 +133,9 @@ def answered(
     reader: HostReader,
     now: str,
 ) -> Published:
-    """Return the same with the answers, and without the resources that have gone meanwhile.
+    """Return `published` with an answer to each question, and without resources deleted meanwhile.
+
+    A reading in `recent` that covers its question is reused, so that no request is sent for it.
 
     Raises:
         PangolinError: Pangolin does not answer.
@@ -141,7 +155,11 @@ def answered(
 
 
 def _narrowed(earlier: HostReading, question: Question) -> HostReading:
-    """Return only what a question asks for, so that plan and digests are those of any other run."""
+    """Return an earlier, deeper reading, cut down to what `question` asks for.
+
+    The plan, and the digests by which users approve changes, must be those of a run without the
+    earlier reading. So each part that is not asked for is reset to what Pangolin's list shows.
+    """
     if earlier.policy is None or question.level is earlier.question.level:
         return earlier
     unasked = {Part.LINKS, Part.CLIENTS}
@@ -157,6 +175,7 @@ def _narrowed(earlier: HostReading, question: Question) -> HostReading:
 
 
 def _detail(live: model.Live, asked: Access) -> Detail:
+    """Return the settings of a resource as planning needs them. `asked` is its access, as read."""
     fields = live.fields
     in_force = live.rules_in_force
     words = forwarding.of(fields, is_port=bool(live.port))

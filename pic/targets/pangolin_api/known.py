@@ -1,4 +1,8 @@
-"""Keeps what the register says of an organisation, and with it the time of the last deep read."""
+"""Keeps what the register says of an organisation, and with it the time of the last deep read.
+
+The register is the set of ConfigMaps in which pic remembers its hosts. A deep read is a run that
+reads each host of the stack on its own, and not only Pangolin's list of resources.
+"""
 
 from datetime import timedelta
 
@@ -9,14 +13,17 @@ from pic.settings.parse import Settings
 
 
 def is_due(known: Known, now: str, age: timedelta) -> bool:
-    """Say whether it is time to read everything again; always if the time is unknown."""
+    """Say whether the last deep read is at least `age` old; always True if `now` is unknown."""
     return not now or moment(known.read) + age <= moment(now)
 
 
 def after(
     stored: Register, published: Published | None, settings: Settings, now: str
 ) -> Known | None:
-    """Return what to remember after a run.
+    """Return what the register should say of the organisation after a run.
+
+    The time of the last deep read becomes `now` if one was due, or if the register has no time for
+    this organisation.
 
     Args:
         stored: The register before the run.

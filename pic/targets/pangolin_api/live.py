@@ -1,8 +1,10 @@
-"""Makes live resources of what Pangolin itself has, so that planning treats them like objects.
+"""Turns Pangolin's resources into live hosts, which planning treats like objects. No I/O.
 
-Pangolin knows no namespace. The register says whose a host is, else the engine's state. Where
-neither does, `owners` tells by its backend. The list of Pangolin shows neither block nor paths, so
-pic only remembers those of a resource that it has not read on its own. No I/O.
+A row is a resource as Pangolin's list shows it. Its niceId, Pangolin's textual identifier, begins
+with a marker that tells which stack made it. Pangolin knows no namespace. The register, the
+ConfigMaps with an entry for each host, says whose a host is, else Pulumi's state. Where neither
+does, `owners` tells by its backend. The list shows neither block nor paths, so pic only remembers
+those of a resource that it has not read on its own.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -66,7 +68,10 @@ def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot
 
 
 def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
-    """Return a snapshot whose live resources include those in Pangolin."""
+    """Return a snapshot whose live resources include those in Pangolin.
+
+    The PangolinResources that this stack has made for an operator move from `live` to `operated`.
+    """
     objects = [live for live in snapshot.live if not live.pangolin_id]
     ours = {live.key: live for live in objects if memory.kind_of(live) in OWN_KINDS}
     operated = {live.key: live for live in snapshot.operated} | ours
@@ -98,7 +103,7 @@ def taken_over(snapshot: Snapshot, resources: Iterable[Resource]) -> Mapping[str
 
 
 def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Resource, ...]:
-    """Return a plan in which each private host stays as it is while pic cannot list them."""
+    """Return the planned hosts, with each private host unchanged while pic cannot list them."""
     if not snapshot.private_unread:
         return planned
     by_host = {it.host: it for it in planned}
@@ -111,9 +116,10 @@ def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Re
 
 
 def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[str, LiveResource]:
-    """Return our objects of an operator whose hosts must not be published as well, by host.
+    """Return this stack's PangolinResources whose hosts an operator still publishes, by host.
 
-    The register says which hosts pic has published, by the form of their targets.
+    pic must not publish such a host a second time, unless the stack migrates from the operator.
+    Only the entry of a host that pic has published itself has a `spec_hash`.
     """
     if not settings.capabilities.direct or settings.migrates:
         return {}
@@ -129,12 +135,17 @@ def of_row(
     *,
     offered: bool = False,
 ) -> PangolinHost:
-    """Return a resource as the object of a register's entry."""
+    """Return a resource of Pangolin as a live host, with the namespace and the name of `entry`.
+
+    The entry also supplies what pic has not read of the resource. `offered` says that others made
+    the resource, and that `pic:takeOver` names its host.
+    """
     reading = published.readings.get(row.id)
     detail = published.detail(row.id)
     unread = reading.problem if reading else ""
     if not unread and detail is None:
         unread = specs.unlisted(row)
+    # A create that was killed leaves Pangolin's default login, which nobody has asked for.
     is_made = offered or bool(row.targets) or row.nice_id.startswith(MARK)
     spec = specs.spec(published, row, entry, is_made=is_made)
     read_at = reading.at if reading else ""
@@ -176,6 +187,7 @@ class _Conversion:
     sources: owners.Owners
 
     def live(self) -> Iterator[LiveResource]:
+        """Yield a live host for each relevant row, and the private hosts that pic cannot list."""
         ingresses = self.snapshot.sources_by_key()
         taken: set[tuple[str, str]] = set()
         rows = list(self._relevant())
@@ -224,7 +236,10 @@ class _Conversion:
     def _unlisted(
         self, ingresses: Mapping[tuple[str, str], Ingress], listed: Collection[tuple[str, str]]
     ) -> Iterator[LiveResource]:
-        """Yield the private hosts as pic remembers them: unread is not gone."""
+        """Yield the private hosts as the register has them, while Pangolin withholds their list.
+
+        Otherwise they would count as deleted. `listed` has the keys of the hosts that have a row.
+        """
         for host, entry in sorted(self.memory.register.hosts.items()):
             if entry.access.private and not entry.gone and entry.key not in listed:
                 row = PublicResource(id=UNLISTED, nice_id=self.markers.own, name=host, host=host)
@@ -237,13 +252,21 @@ class _Conversion:
                 yield replace(live, spec=spec, routing=unknown, access=unknown)
 
     def _order(self, row: PublicResource) -> tuple[bool, bool, int]:
-        """Of two resources of a host, the one of the visibility that pic remembers comes first."""
+        """Return a sort key by which the first of two resources of a host is its real one.
+
+        A resource with this stack's marker comes first, then the one that is public or private as
+        the register says, then the one with the lower id.
+        """
         entry = self.memory.register.hosts.get(row.host)
         is_other_kind = row.private != bool(entry and entry.access.private)
         return not row.nice_id.startswith(self.markers.own), is_other_kind, row.id
 
     def _stack(self, row: PublicResource) -> str:
-        """Return the label of the stack that made a resource; empty if this is unknown."""
+        """Return the label of the stack that owns a resource: this one, or that in `pic:adoptFrom`.
+
+        The result is empty for any other resource. `has_new_id` says that `pic:adoptFrom` names
+        this stack itself, to keep what it made under another id.
+        """
         ownership = self.memory.ownership
         is_own = row.nice_id.startswith(self.markers.own)
         if is_own or self._is_unfinished(row) or self._is_migrated(row):
@@ -258,25 +281,30 @@ class _Conversion:
         return ownership.earlier if is_earlier else ""
 
     def _id_of_namesake(self, row: PublicResource) -> str:
-        """Return the id of the stack that made a resource, if it had the name of this one."""
+        """Return the stack id in a resource's niceId if that has this stack's name; else ""."""
         name = self.memory.ownership.stack.removeprefix(f"{PROJECT}.")
         if naming.is_of_stack(row.nice_id, name):
             return row.nice_id.split("-")[-2]
         return ""
 
     def _is_migrated(self, row: PublicResource) -> bool:
-        """Say whether an operator made it for an object of ours, whose host moves."""
+        """Say whether this stack takes a resource over from an operator.
+
+        That is so during a migration, if the resource is public, has no marker, and has the host of
+        one of this stack's PangolinResources.
+        """
         is_marked = row.nice_id.startswith(MARK)
         is_ours = any(live.host == row.host for live in self.snapshot.operated)
         return self.markers.migrates and is_ours and not is_marked and is_usual(row)
 
     def _is_unfinished(self, row: PublicResource) -> bool:
-        """Say whether a run of ours was killed that had made it, but not marked it."""
-        # The register is written before. Without targets, it is not public.
+        """Say whether a killed run of this stack has created a resource, but not set its marker."""
+        # A run writes the register first. A resource without targets serves nothing.
         is_bare = naming.is_unfinished(row) and not row.private
         return is_bare and row.host in self.memory.register.hosts
 
     def _entry(self, row: PublicResource) -> HostEntry:
+        """Return the register's entry for a resource's host, or one with an inferred owner."""
         entry = self.memory.register.hosts.get(row.host)
         if entry is None:
             return self.sources.entry(row)
@@ -292,6 +320,7 @@ class _Conversion:
         stack: str,
         ingresses: Mapping[tuple[str, str], Ingress],
     ) -> PangolinHost:
+        """Return a resource as a live host with the labels of `stack` and of the entry's source."""
         kind, _, name = entry.source.partition("/")
         ingress = ingresses.get(names.source_key(kind, entry.namespace, name))
         owner = Owner(entry.namespace, name, ingress.uid if ingress else "", kind or names.INGRESS)
@@ -302,6 +331,7 @@ class _Conversion:
         return of_row(self.published, row, entry, labels)
 
     def _foreign(self, row: PublicResource) -> LiveResource:
+        """Return a resource of another stack, or of none, as a live host without a namespace."""
         is_stack = row.nice_id.startswith(MARK)
         # The label of another stack, whose name nothing here says.
         labels = {names.STACK_LABEL: row.nice_id} if is_stack else {}

@@ -1,4 +1,8 @@
-"""Finds the roles, users and identity providers that Ingresses name, and their ids. No I/O."""
+"""Finds the roles, users and identity providers that Ingresses name, and their ids. No I/O.
+
+Roles and users are the members of an organisation. `#7` stands for the one with the id 7, where pic
+does not know its name.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -34,6 +38,7 @@ def problem(access: Access, published: Published | None, host: str) -> Problem |
 
 
 def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
+    """Yield a message for each name in `sso-roles` and `sso-users` that pic cannot use."""
     admins = {role.name for role in members.roles if role.admin}
     roles = [ADMIN, *sorted(role.name for role in members.roles if not role.admin)]
     for name in access.roles or ():
@@ -58,7 +63,10 @@ def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
 
 
 def canonical(access: Access, published: Published | None) -> Access:
-    """Return the same with the names that Pangolin's answers have too, however it is written."""
+    """Return the access with each user spelt as pic reads it back: by email, else by username.
+
+    Otherwise `Ann@example.com` in an annotation would always differ from the live host.
+    """
     if published is None or published.members is None or not access.users:
         return access
     members = published.members
@@ -130,9 +138,10 @@ def with_provider_name(access: Access, published: Published) -> Access:
 
 
 def with_provider_id(access: Access, published: Published, live: Detail | None) -> Access:
-    """Return the access with the id of its provider.
+    """Return the access with the id of its identity provider in place of the name.
 
-    Only a held host can have a name without an id. It keeps the provider that it has.
+    Only a host that has to stay unchanged can have a name without an id. It keeps its live
+    provider.
     """
     name = access.pass_through.provider
     if not name:

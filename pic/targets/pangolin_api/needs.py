@@ -1,6 +1,8 @@
-"""Finds the features that sources or the register use. No I/O.
+"""Finds out which optional requests to Pangolin a run needs. No I/O.
 
-Each of them costs a request or an action of the key, which no other stack has to pay.
+A feature such as `sso-roles` costs a request, and a permission of the API key. So pic asks only if
+a source (an Ingress, HTTPRoute or Gateway) uses the feature, or a register does: the ConfigMaps in
+which a stack remembers its hosts. A lock is a password, a PIN or basic authentication.
 """
 
 from collections.abc import Iterator, Sequence
@@ -63,7 +65,11 @@ NOTHING = Needs()
 
 
 def asking(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
-    """Return the objects without those that pic has read only to judge a proxy."""
+    """Return the snapshot with only those objects that can ask this stack for a feature.
+
+    pic reads some kinds, or some namespaces, only to judge what a proxy serves. In a stack of
+    Ingresses, an HTTPRoute with `sso-roles` must not make pic list the roles.
+    """
     objects = dict(raw.objects)
     for kind in optional_kinds(settings):
         needed = kind.needed_namespaces(settings)
@@ -132,11 +138,13 @@ def _may_have_newer_kind(rule_list: str) -> bool:
 
 
 def _annotations(raw: RawSnapshot) -> list[Raw]:
+    """Return the annotations of each Ingress, HTTPRoute and Gateway."""
     bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
     return [part(body, "metadata", "annotations") for body in bodies]
 
 
 def _route_filters(raw: RawSnapshot) -> Iterator[Raw]:
+    """Yield the filters of all HTTPRoutes: those of their rules, and those of their backends."""
     for body in raw.objects.get(HTTP_ROUTE, ()):
         for rule in _maps(part(body, "spec"), "rules"):
             for holder in (rule, *_maps(rule, "backendRefs")):
@@ -144,12 +152,17 @@ def _route_filters(raw: RawSnapshot) -> Iterator[Raw]:
 
 
 def _maps(holder: Raw, name: str) -> Iterator[Raw]:
+    """Return the items of the list `holder[name]`. An item that is no map counts as empty."""
     value = holder.get(name)
     return map(part, value if isinstance(value, list) else ())
 
 
 def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory) -> Needs:
-    """Return what the objects of the cluster did not call for, and plan or memory do."""
+    """Return the lists that the plan or pic's memory needs, and that the run has not read yet.
+
+    `of` sees only the cluster, before any plan. The memory also has the hosts that only Pulumi's
+    state knows, and only the plan shows which hosts are new.
+    """
     remembered = [it.access for it in memory.register.hosts.values() if not it.gone]
     private = not published.private_asked and any(it.private for it in remembered)
     headers = published.response_headers is None and any(it.response_headers for it in remembered)
@@ -171,15 +184,21 @@ def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
 
 
 def _names_members(snapshot: Snapshot, plan: Plan) -> bool:
+    """Say whether a planned host, or a host in Pulumi's state, names any role or user."""
     accesses = [it.spec.access for it in plan.resources]
     if snapshot.state:
-        # A hold may keep the members of a host that only the state remembers.
+        # While a change waits for approval, a host may keep members that only the state remembers.
         accesses += [it.access for it in snapshot.state.hosts]
     return any(it.roles or it.users for it in accesses)
 
 
 def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -> bool:
-    """Say whether one may be ours although no register says so, or have a new host's name."""
+    """Say whether pic should list the private resources, although no known host is private.
+
+    If the register is damaged, absent or for another organisation, this stack may have private
+    resources that it does not remember. And a new host may have the name of anyone's private
+    resource.
+    """
     if memory.stored.unreadable or not matches_settings(
         memory.stored.known, memory.limits.settings
     ):

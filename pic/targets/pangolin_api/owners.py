@@ -2,6 +2,10 @@
 
 Pangolin knows no namespace. But pic addresses a backend by the DNS name of its Service, and derives
 the niceId from the host. No I/O.
+
+The register is the set of ConfigMaps with an entry for each host. A source is an Ingress, route or
+Service, and a claim is its request for one host. A source's `home` is the namespace that its hosts
+belong to, which for a route is that of its Gateway.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -44,7 +48,11 @@ class Owners:
 
     @cached_property
     def _claims(self) -> Mapping[str, Sequence[Claim]]:
-        """The same as claims. Only planning knows which sources count, and what their proxy is."""
+        """The claims for each host, the oldest first.
+
+        Unlike `claimants`, this asks planning, which alone knows which sources count and what their
+        proxy is.
+        """
         snapshot = self._snapshot
         memory = self._memory
         request = PlanRequest(snapshot, memory.limits.settings, memory.ownership.stack, memory)
@@ -56,9 +64,10 @@ class Owners:
         return found
 
     def entry(self, row: PublicResource) -> HostEntry:
-        """Return an entry that puts a resource where the source that may adopt it has its hosts.
+        """Return a register entry that gives a resource to the oldest source that may adopt it.
 
-        Without such a source, the resource is in the namespace of its backends.
+        Without such a source, the resource is in the namespace of its backends. It gets no
+        namespace if a claim that may not adopt it would find it there.
         """
         backends = services_at(it.ip for it in row.targets)
         claims = self._claims.get(row.host, ())
@@ -96,5 +105,5 @@ def _entry(host: str, owner: Owner) -> HostEntry:
 
 
 def made_for(row: PublicResource, hosts: Iterable[str]) -> str:
-    """Return the one of some hosts that pic has marked a resource for, or else its own."""
+    """Return the host among `hosts` whose hash is in a resource's niceId; else its present host."""
     return next((it for it in hosts if naming.is_for(row.nice_id, it)), row.host)

@@ -2,6 +2,9 @@
 
 The credentials of its newt are stored first, and the site is created with them. No function here
 deletes a site, because Pangolin would drop every target on it, whoever has made them.
+
+A newt is Pangolin's tunnel client. Its credentials are in a Kubernetes Secret, which also records
+the site that they were used for, as `ORGANISATION/ID`.
 """
 
 import ssl
@@ -134,6 +137,7 @@ def require(reader: Reader, reference: str) -> None:
 
 
 def _named(sites: Sequence[Site], name: str) -> Site | None:
+    """Return the site with `name` as its niceId, else as its display name; else None."""
     by_name = (it for it in sites if it.name == name)
     return next((it for it in sites if it.nice_id == name), next(by_name, None))
 
@@ -188,6 +192,7 @@ def _has_newt(reader: Reader, site: Site, credentials: NewtCredentials) -> bool 
 
 
 def _create(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
+    """Create a newt site with the given credentials, and return it as Pangolin lists it."""
     path = f"{reader.org_path}/site"
     body = {
         "name": name,

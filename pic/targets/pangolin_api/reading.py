@@ -1,4 +1,8 @@
-"""Reads what an organisation of Pangolin has, as far as its lists show it."""
+"""Reads what an organisation of Pangolin has, as far as its lists show it.
+
+`word` is what this Pangolin calls a resource in the paths of its API: `resource` or
+`public-resource`. If it is empty, pic looks it up in Pangolin's description of the API.
+"""
 
 import contextlib
 from collections.abc import Mapping, Sequence
@@ -83,7 +87,7 @@ def read(
 
 
 def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
-    """Return the same with the lists that only some stacks need.
+    """Return `published` with the lists in `needs`, which only some stacks need.
 
     Raises:
         PangolinError: Pangolin does not answer.
@@ -98,7 +102,8 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
             # Only the hosts that name a provider have to wait.
             published = replace(published, providers={}, providers_unread=str(error))
     if needs.response_headers or needs.rule_kinds:
-        # A dialect that pic remembers has only its word.
+        # The dialect says what this Pangolin can do. One that pic remembers has only `word`, and
+        # no fields in `update`, so pic then reads the description of the API.
         described = reader.dialect if reader.dialect.update else dialect(reader.connection)
         missing = frozenset(
             kind.name
@@ -114,11 +119,15 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
 
 
 def _with_private(reader: Reader, published: Published, *, is_needed: bool) -> Published:
-    """Add the private resources. Without them, the private hosts and the new ones wait."""
+    """Return `published` with the private resources, or with the note that they are unread.
+
+    If they are unread, the private hosts and the new ones wait. A stack that does not use private
+    hosts (`is_needed`) is spared that, unless the error is temporary.
+    """
     try:
         rows = _private(reader)
     except (RejectedError, NoRouteError) as error:
-        # A stack that never had a private host needs no action for them.
+        # The key of a stack without private hosts need not have the permission to list them.
         is_excused = not is_needed and error.kind is not FailureClass.TEMPORARY
         if is_excused:
             return replace(published, private_refused=True)
@@ -133,6 +142,7 @@ def _private(reader: Reader) -> tuple[PublicResource, ...]:
 def _resources(
     settings: Settings, environment: Mapping[str, str], timeouts: ReadTimeouts | None, word: str
 ) -> tuple[Reader, Sequence[PublicResource]]:
+    """Return a new reader and the public resources. A remembered `word` is tried first."""
     if word:
         # An update of Pangolin may have changed the word.
         with contextlib.suppress(NoRouteError):

@@ -2,6 +2,8 @@
 
 An Ingress names a site by its niceId, or else by its name. Pangolin would take a site and a base
 domain of any organisation, so only those count that the organisation itself lists. No I/O.
+
+A niceId is Pangolin's textual identifier of a site or a resource. A newt is its tunnel client.
 """
 
 from collections import Counter
@@ -64,6 +66,7 @@ class ApiRules(HostRules):
         return self._found[reference]
 
     def _find(self, reference: str) -> ResolvedTunnel | Problem:
+        """Resolve a reference such as `home` or `home,office` to sites, or return a problem."""
         published = self._published
         # The name and the niceId of a site may have a comma or a slash.
         listed = listed_sites(reference)
@@ -92,7 +95,7 @@ class ApiRules(HostRules):
         return ResolvedTunnel(ref, self._organization, waiting)
 
     def not_ready(self, tunnel: ResolvedTunnel) -> str:
-        """Return what it means that a site is offline."""
+        """Return the message for a tunnel of which some or all sites are offline."""
         sites = self._sites(tunnel.ref)
         offline = [site.nice_id for site in sites if not site.online]
         if online := [site.nice_id for site in sites if site.online]:
@@ -103,14 +106,14 @@ class ApiRules(HostRules):
         )
 
     def checks_health(self, tunnel: TunnelRef) -> bool:
-        """Say whether each site is a newt, as far as pic knows."""
+        """Say whether every known site of a tunnel can check health, as only a newt can."""
         return all(site.checks for site in self._sites(tunnel))
 
     def _sites(self, tunnel: TunnelRef) -> list[Site]:
         return (self._published or Published()).sites_of(tunnel.sites)
 
     def uncovered(self, placement: DomainPlacement) -> Problem | None:
-        """Return that the organisation does not cover a host, which Pangolin does not check."""
+        """Return a problem if no verified base domain covers a host. Pangolin would accept it."""
         host = placement.host
         org = placement.organization
         if not placement.unverified and placement.domain in org.verified:
@@ -125,7 +128,11 @@ class ApiRules(HostRules):
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)
 
     def reserved(self, host: str) -> Problem | None:
-        """Return that an operator still publishes a host for this stack, or it may be private."""
+        """Return why a host may not be published yet; None if it may.
+
+        Either an operator still publishes the host for this stack, or a private resource may have
+        its name.
+        """
         live = self._unmoved.get(host)
         if live is None:
             return self._maybe_private(host)
@@ -137,6 +144,7 @@ class ApiRules(HostRules):
         return Problem(Reason.HOST_CONFLICT, message, host)
 
     def _maybe_private(self, host: str) -> Problem | None:
+        """Return a problem if pic cannot list the private resources. One may have the name."""
         why = self._snapshot.private_unread
         if not why or Port.named(host):
             return None
@@ -149,7 +157,11 @@ class ApiRules(HostRules):
     def taken(
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
-        """Return that a resource in Pangolin has a host, which this stack did not make."""
+        """Return the conflict with `other`, a resource in Pangolin that has the applicant's host.
+
+        `kind` says who owns `other`. A `way_out` replaces the usual advice. The result is None if
+        `other` is only an object of an operator.
+        """
         if not other.pangolin_id:
             return None
         host = applicant.host
@@ -172,7 +184,12 @@ class ApiRules(HostRules):
         return Problem(Reason.HOST_CONFLICT, message, host)
 
     def _advice_for_other_stack(self, applicant: Applicant, other: LiveResource) -> str:
-        """Return what to do about a resource of another stack, which may be abandoned."""
+        """Return what to do about a resource of another stack, which may be abandoned.
+
+        The advice names `pic:adoptFrom` only where this stack could adopt the host. If no register
+        says which stack has the host, the stack's name comes from the niceId, and `pic:takeOver` is
+        needed too.
+        """
         host = applicant.host
         others = self._memory.other_entries(host) if self._memory else ()
         stack = next((it.stack for it in others if it.is_same_target and not it.entry.gone), "")
@@ -227,7 +244,7 @@ class ApiRules(HostRules):
         return problem or members.provider_problem(access, self._published, host)
 
     def canonical(self, access: Access) -> Access:
-        """Return the same with the names that Pangolin's answers have."""
+        """Return the access with each user spelt as pic reads it back from Pangolin."""
         return members.canonical(access, self._published)
 
 
@@ -242,7 +259,7 @@ def unusable(site: Site) -> str:
 
 
 def is_usual(row: PublicResource) -> bool:
-    """Say whether a resource is of a kind that pic makes before it can mark it: public."""
+    """Say whether a resource is a public HTTP, TCP or UDP one, the kinds that pic can take over."""
     return not row.private and (row.http or row.port is not None)
 
 
@@ -290,7 +307,7 @@ def organization(published: Published) -> Organization:
 
 
 def taking_over(host: str, row: PublicResource) -> str:
-    """Return that a host moves from its operator to pic."""
+    """Return the message that a host moves from its operator to pic."""
     return (
         f"pic takes over {row.nice_id} ({row.name}) of Pangolin, which an operator made for {host}."
         " The resource gets a new niceId, and pic stops managing its PangolinResource"
@@ -298,7 +315,7 @@ def taking_over(host: str, row: PublicResource) -> str:
 
 
 def unmanaged(resource: Resource, live: LiveResource) -> Notice:
-    """Return that a shared policy decides who passes at a host, or that pic cannot tell."""
+    """Return the notice that a shared policy controls a host, or that its access is unknown."""
     message = (
         f"pic does not know who has access to {resource.host}: {live.access.why or live.ambiguity}"
     )
@@ -325,6 +342,7 @@ def _problem(message: str) -> Problem:
 
 
 def _missing(reference: str, matches: tuple[Site, ...], published: Published) -> Problem:
+    """Return the problem that a reference matches no site, or several sites (`matches`)."""
     names = sorted(site.nice_id for site in matches or published.sites)
     listed = ", ".join(names[:_MOST_NAMES])
     if matches:

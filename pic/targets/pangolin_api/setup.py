@@ -23,7 +23,11 @@ SITE_QUESTION = "Name of the site in Pangolin that reaches this cluster: "
 def review(
     file: StackFile, settings: Settings, environment: Mapping[str, str], ask: Ask, *, has_site: bool
 ) -> SetupResult:
-    """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
+    """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes.
+
+    `has_site` says that the user has named a site. The result `is_open` if a setting is still
+    missing, and `is_unread` if there are problems and pic has seen no site.
+    """
     init = wording.for_stack("init")
     if unset := list(_unset(settings)):
         return SetupResult(problems=unset, is_open=True)
@@ -85,6 +89,7 @@ def _unset(settings: Settings) -> Iterator[Line]:
 
 
 def _unchecked(*, lacks_site: bool) -> Iterator[Line]:
+    """Yield the lines that ask the user to set the API key and to run the command again."""
     yield f"pic has not checked Pangolin, because {KEY} is not set."
     if lacks_site:
         yield "No site is chosen yet. With the key, pic can list the sites."
@@ -102,11 +107,13 @@ def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
 
 
 def _exists(sites: Sequence[Site], reference: str) -> bool:
+    """Say whether a reference names one site, or is a list of sites that all exist."""
     names = {name for it in sites for name in (it.nice_id, it.name)}
     return reference in names or {*listed_sites(reference)} <= names
 
 
 def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
+    """Return the only site, or the one that the user picks; "" if there is nothing to choose."""
     # A stack that relies on the default of the setting keeps its site.
     if not sites or _exists(sites, settings.default_tunnel):
         return ""

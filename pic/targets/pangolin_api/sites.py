@@ -1,6 +1,7 @@
-"""Puts the targets of a host on its sites, and folds them back. No I/O.
+"""Converts between the backends of a plan and the targets of Pangolin. No I/O.
 
-A plan names each backend once, beside a list of sites. Pangolin has one target for each pair.
+A plan names each backend once, beside a tunnel, which is a list of sites. Pangolin has one target
+for each pair of site and backend.
 """
 
 from collections import defaultdict
@@ -42,7 +43,8 @@ def placed(
     spec = resource.spec
     detail = published.detail(number)
     if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
-        # A killed run leaves a host without a target, or between two sites. It is held like that.
+        # A killed run may leave a host without a target, or between two sites. If the host has to
+        # stay unchanged (`held`), it keeps exactly its live targets.
         return in_force(detail.targets)
     if spec.tunnel is None:
         return None
@@ -88,6 +90,7 @@ def in_force(targets: Iterable[PublicTarget | Backend]) -> list[tuple[int, Backe
 
 
 def _as_planned(target: PublicTarget | Backend) -> Backend:
+    """Return a live target without the fields that a plan lacks, to compare it with the plan."""
     if isinstance(target, PublicTarget):
         return Backend(target.ip, target.port)
     if target.path:

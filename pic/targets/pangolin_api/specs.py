@@ -1,6 +1,8 @@
-"""Says in the words of a plan what one resource of Pangolin is. No I/O.
+"""Describes one resource of Pangolin as a `Spec` and a policy, like a planned host. No I/O.
 
-What the list does not show of a resource that was not read on its own is as the register has it.
+Three inputs are combined. `row` is the resource as Pangolin's list shows it. `detail` has its other
+settings, if pic has read the resource on its own. `entry` is what the register, pic's record of its
+hosts, remembers, and supplies the rest. A lock is a password, a PIN or basic authentication.
 """
 
 from dataclasses import replace
@@ -91,7 +93,7 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
 
 
 def unlisted(row: PublicResource) -> str:
-    """Return why the list leaves open who passes; empty if it does not."""
+    """Return a message if Pangolin's list does not say whether a host has a login; else ""."""
     is_silent = None in (row.sso, row.whitelist) and not row.port
     return "the list of Pangolin does not say whether it has a login" if is_silent else ""
 
@@ -116,6 +118,11 @@ def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
 
 
 def _remembered(row: PublicResource, entry: HostEntry, read: AccessPolicy | None) -> Access:
+    """Return the access of a resource whose settings were not read, from the register's entry.
+
+    Rules that were read replace the remembered ones, and a whitelist that the list shows as off is
+    empty.
+    """
     access = entry.access
     if access.rules and read and read.is_read(Part.RULES):
         access = replace(access, rules=read.rules)
@@ -137,6 +144,7 @@ def _as_listed(access: Access, row: PublicResource) -> Access:
 def _http(
     published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
 ) -> HttpConfig:
+    """Return the base domain, subdomain, login and block. `is_made` is as in `spec`."""
     detail = published.detail(row.id)
     domains = {domain.id: domain.base for domain in published.domains}
     base = domains.get(detail.domain_id, "") if detail else ""
@@ -151,17 +159,19 @@ def _http(
 
 
 def _has_sso(row: PublicResource, detail: Detail | None, entry: HostEntry) -> bool:
+    """Say whether a resource has `sso`: by the list, else by its details, else by the register."""
     if row.sso is not None:
         return row.sso  # the list has the login that the proxy uses
     if detail and detail.sso is not None:
         return detail.sso
-    if entry.spec_hash:
+    if entry.spec_hash:  # only a host that pic has deployed to Pangolin itself has one
         return entry.sso
     # The register does not know this host either. In doubt, it has a login to lose.
     return True
 
 
 def _is_blocked(row: PublicResource, read: AccessPolicy | None, entry: HostEntry) -> bool:
+    """Say whether a resource is blocked: as read, else by the list, else by the register."""
     if read and read.is_read(Part.BLOCKED):
         return read.blocked
     if row.blocked is not None:

@@ -24,6 +24,10 @@ def decode(host: str, entry: StateResource, published: Published | None) -> Reso
 
 
 def _spec(wanted: Wanted, published: Published | None) -> Spec:
+    """Return the provider's inputs `wanted` as the spec of a plan.
+
+    `published` supplies the names of sites, roles and users. Without it, the spec has no tunnel.
+    """
     http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
     placed = [(it.site, _as_planned(wanted, it)) for it in wanted.targets]
     if published is None:
@@ -42,7 +46,7 @@ def _spec(wanted: Wanted, published: Published | None) -> Spec:
         tunnel=tunnel,
         http=http,
         targets=targets,
-        # What that deployment ended is no longer pic's, and so is not read.
+        # An empty part told that deployment to remove a value. pic no longer manages that part.
         access=parts.in_force,
     )
 

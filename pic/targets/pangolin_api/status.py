@@ -24,7 +24,10 @@ _UNHEALTHY = "unhealthy"
 
 
 def rows(request: StatusRequest) -> Iterator[StatusRow]:
-    """Yield a row for each of our hosts. One that was not read whole has the paths of the plan."""
+    """Yield a row of `pic status` for each host of this stack.
+
+    A host whose paths pic has not read shows those of the plan.
+    """
     published = request.snapshot.published or Published()
     listed = {row.id: row for row in published.resources}
     specs = {resource.key: resource.spec for resource in request.plan.resources}
@@ -49,6 +52,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
 
 
 def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
+    """Return the status of one host. `row` is its resource as Pangolin's list shows it."""
     sites = _sites(row, published)
     problems = [*_problems(live, row, planned), *_of_sites(sites), *_of_targets(row)]
     detail = published.detail(row.id)
@@ -80,6 +84,7 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
 
 
 def _problems(live: LiveResource, row: PublicResource, planned: Spec) -> Iterator[HostProblem]:
+    """Yield whether a resource is disabled, renamed, without HTTPS, or under a shared policy."""
     if not row.enabled:
         problem = _error("it is disabled in Pangolin", "Enable it in the dashboard")
         # A plan that does not mention the switch enables the host.
@@ -103,6 +108,7 @@ def _error(message: str, advice: str = "") -> HostProblem:
 
 
 def _of_targets(row: PublicResource) -> Iterator[HostProblem]:
+    """Yield a problem if a resource has no enabled backend, or if health checks fail."""
     targets = [target for target in row.targets if target.enabled]
     if not targets:
         message = "it has no enabled backend in Pangolin, so it does not answer"
@@ -127,6 +133,7 @@ def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
 
 
 def _of_sites(sites: Mapping[str, str]) -> Iterator[HostProblem]:
+    """Yield a problem for each offline site. It is an error only if all sites are offline."""
     offline = [name for name, state in sites.items() if state == rules.OFFLINE]
     readiness = ReadyState.ERROR if len(offline) == len(sites) else ReadyState.PENDING
     advice = "Check that its newt runs, and read newt's log"

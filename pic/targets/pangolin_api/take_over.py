@@ -1,8 +1,11 @@
-"""Offers planning the resources of others whose hosts `pic:takeOver` names. No I/O.
+"""Lets this stack take over the resources of others whose hosts `pic:takeOver` names. No I/O.
+
+To offer a resource is to show it to planning as the live host of a source, the Ingress, route or
+Service that asks for its host. The plan then updates that resource, and reports no conflict.
 
 A resource is offered only while a source would get its host and can be deployed. Until then it is
-as foreign as any other, so nothing changes or deletes it. Once it has the marker it is ours, and
-the setting means nothing for it any more.
+as foreign as any other, so nothing changes or deletes it. The take-over gives it this stack's
+marker, a niceId that begins with `pic-`. From then on, the setting means nothing for it.
 """
 
 from collections.abc import Collection, Iterator
@@ -30,9 +33,12 @@ _NOT_PUBLIC = Stop(message="that works only for a public host")
 
 
 def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
-    """Return a snapshot in which each resource to take over is the object of its source.
+    """Return a snapshot in which each resource to take over is the live host of its source.
 
-    A resource that the setting names, and that pic cannot take over, has the cause in `refusal`.
+    Two trial plans decide. The first leaves the resources out, to find the source that would get
+    each host. The second has them as the hosts of those sources, to check that the plan would write
+    to them. A resource that the setting names, and that pic cannot take over, has the cause in
+    `refusal`.
     """
     published = snapshot.published or Published()
     named = _named_by_setting(snapshot, settings)
@@ -78,10 +84,11 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
 
 
 def _named_by_setting(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
-    """Return the resources that the setting names, of no stack or of that in `pic:adoptFrom`.
+    """Return the resources whose hosts `pic:takeOver` names, unless another stack keeps them.
 
-    Without its register, only the name tells that stack, and a stack of another cluster may have
-    the same. So `pic:adoptFrom` alone takes none of these.
+    A resource counts if no stack made it, or if the stack in `pic:adoptFrom` did. Without that
+    stack's register, only the name in the niceId identifies it, and a stack of another cluster may
+    have the same name. So `pic:adoptFrom` alone takes none of these.
     """
     if not settings.take_over:
         return []
@@ -98,24 +105,35 @@ def _named_by_setting(snapshot: Snapshot, settings: Settings) -> list[PublicReso
 
 
 def _as_live_host_of(published: Published, row: PublicResource, resource: Resource) -> LiveResource:
+    """Return Pangolin's resource `row` with the key and the labels of the planned `resource`.
+
+    A disabled resource is shown as blocked, so that a plan without a block counts as opening it.
+    """
     entry = HostEntry(row.host, *resource.key)
-    # The id of the stack would say that a run has made it, and so has written a register.
+    # The label with the stack's id stays empty. It would say that a run has created the resource,
+    # and so has written a register.
     labels = resource.owners[0].labels(resource.labels[names.STACK_LABEL], "")
     live = publishing.of_row(published, row, entry, labels, offered=True)
     if live.spec.enabled:
         return live
-    # pic enables what it has, so only a block keeps visitors out as before.
+    # pic enables each of its resources, so only a block keeps visitors out as before.
     spec = replace(live.spec, http=replace(live.spec.http, block_access=True))
     return replace(live, spec=spec, suspended=True)
 
 
 def _is_written_to(resource: Resource, live: LiveResource) -> bool:
-    """Say whether a planned host is written to a resource, which so keeps its id."""
+    """Say whether the plan would update the resource `live`, which so keeps its id.
+
+    It would not if the host stays unchanged (`held`), belongs to another source, or is private.
+    """
     return not resource.held and resource.key == live.key and not resource.spec.access.private
 
 
 def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
-    """Yield what a judged plan takes over, and what it leaves although there is no conflict."""
+    """Yield whether the final plan takes or leaves each resource that `pic:takeOver` names.
+
+    A host in `conflicts`, or with a change that waits for approval, is not reported as left.
+    """
     snapshot = request.snapshot
     planned = {it.key: it for it in plan.resources}
     offers = {it.pangolin_id: it for it in snapshot.live if it.offered and it.key in planned}
@@ -154,7 +172,12 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
 
 
 def _kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
-    """Yield the protection that a resource has and keeps."""
+    """Yield the words for each protection that a resource has now, and keeps after its take-over.
+
+    They complete the sentence "The resource keeps ...". pic enables each resource that it takes
+    over. So if a resource is disabled and the plan blocks it, as with the annotation
+    `block-access`, visitors stay out, but by a block.
+    """
     current = live.policy
     planned = resource.spec.policy
     if current.shared:
@@ -167,7 +190,11 @@ def _kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
 
 
 def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
-    """Yield the protection that a resource keeps, although no annotation sets it."""
+    """Yield the words for each protection that a resource keeps, although no annotation sets it.
+
+    An example is a password from Pangolin's dashboard. The last item names the settings that pic
+    has not read, which may protect the resource too.
+    """
     current = live.policy
     set_by_annotations = resource.spec.policy.managed
     not_annotated = current.taking(OPEN, set_by_annotations)

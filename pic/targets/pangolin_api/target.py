@@ -1,4 +1,9 @@
-"""Implements the target `pangolin-api`: resources in Pangolin itself, over its Integration API."""
+"""Implements the target `pangolin-api`: resources in Pangolin itself, over its Integration API.
+
+The register is the set of ConfigMaps in which pic remembers its hosts. Most runs rely on it and on
+Pangolin's list of resources. A deep read, by default once a day, also reads each host of the stack
+on its own. `Published` is all that a run has read of Pangolin.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -77,7 +82,12 @@ class PangolinApi(Target):
         environment: Mapping[str, str],
         timeouts: ReadTimeouts | None = None,
     ) -> RawSnapshot:
-        """Add what the organisation has, or why it could not be read, unless `raw` has it."""
+        """Return the snapshot with the organisation's resources, sites and base domains.
+
+        If Pangolin cannot be read, the snapshot has the error in `unread` instead. The result also
+        says whether a deep read is due, but single resources are read only by `read_details`. A
+        snapshot that has Pangolin's contents already is returned unchanged.
+        """
         if not settings.pangolin_url or raw.published is not None:
             return raw
         remembered = _known_organisation(raw, settings)
@@ -107,7 +117,12 @@ class PangolinApi(Target):
     def read_details(
         self, snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
     ) -> Snapshot:
-        """Read single resources where the list leaves open whether they are as planned."""
+        """Return the snapshot with more of what the plan needs; the same object if nothing lacks.
+
+        Missing lists, such as that of the roles, come first. The caller then plans and calls again.
+        Once no list is missing, this reads the single resources for which Pangolin's list leaves
+        open whether they are as planned.
+        """
         published = snapshot.published
         if published is None:
             return snapshot
@@ -162,7 +177,12 @@ class PangolinApi(Target):
         return reading.listed(settings, environment, snapshot.published or Published())
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
-        """Return one resource for each public host."""
+        """Return the desired state: one resource for each host.
+
+        This also reports each host that moves from an operator to pic, and each whose access pic
+        cannot manage: a shared policy decides there, pic could not read the access, or a second
+        resource has the host.
+        """
         snapshot = request.snapshot
         memory = request.memory
         settings = request.settings
@@ -184,7 +204,7 @@ class PangolinApi(Target):
                 about = Ref("PangolinResource", *resource.key)
                 reason = Reason.RESOURCE_TAKEN_OVER
                 notices.put(Notice(reason, about, message, resource.host))
-        # A private host needs its list for its removal too.
+        # Without the list of private resources, pic cannot even remove a private host.
         unread = [
             snapshot.private_unread for it in snapshot.live if it.pangolin_id == publishing.UNLISTED
         ]
@@ -196,7 +216,7 @@ class PangolinApi(Target):
         """Report what is taken over, lost or left, and note the last deep read in the register."""
         notices.put(*take_over.notices(request, plan, desired.conflicts))
         notices.put(*take_over.left_behind(request, plan, desired.conflicts))
-        # A hold may have changed what a host loses.
+        # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))
         if plan.register is None:
@@ -259,7 +279,7 @@ class PangolinApi(Target):
         return setup.review(file, settings, environment, ask, has_site=has_site)
 
     def permissions(self, settings: Settings) -> Iterator[Permission]:
-        """Yield what shows the hosts of an operator, where the cluster has one."""
+        """Yield the Kubernetes permissions with which pic sees an operator and its hosts."""
         kind = BY_NAME[RESOURCE]
         reason = "optional, to see which hosts an operator exposes"
         yield Permission(kind.group, kind.plural, "list", reason, optional=True)
@@ -272,7 +292,10 @@ class PangolinApi(Target):
         return declaration.declarations(plan, snapshot, settings)
 
     def differs(self, old: Raw, new: Raw) -> bool:
-        """Say what the provider would: two forms of the same value are equal."""
+        """Say whether the provider would find a difference between two sets of inputs.
+
+        Two spellings of the same value count as equal.
+        """
         return any(differences(old, new))
 
     def hooks(self) -> TargetHooks:
@@ -280,12 +303,16 @@ class PangolinApi(Target):
         return HOOKS
 
     def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
-        """Add the hosts that may pause for the caches, so that they keep no other waiting."""
+        """Return how many steps the engine may run in parallel: one more for each updated host.
+
+        An update may pause until the caches of Pangolin's proxy expire, and must not keep other
+        hosts waiting.
+        """
         del plan
         return usual + len(changes.updated)
 
     def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
-        """Return the resource as pic would read it back."""
+        """Return a planned resource as pic would read it back with the id `number`."""
         del settings
         labels = resource.labels
         pangolin_id = ResourceId(number)
@@ -305,7 +332,7 @@ class PangolinApi(Target):
         )
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
-        """Return the host as it was declared."""
+        """Return a host as the last deployment declared it, from Pulumi's state."""
         return state.decode(host, entry, published)
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
