@@ -1,4 +1,8 @@
-"""Decides what an answer of Pangolin means: its data, or an error that names the remedy."""
+"""Decides what an answer of Pangolin means: its data, or an error that names the remedy.
+
+An action is a permission of the API key, such as `createResource`.
+A route is an endpoint of the API.
+"""
 
 import re
 from dataclasses import replace
@@ -67,7 +71,10 @@ def data(answer: Answer, request: str, action: str) -> Raw:
 
 
 def wordless(answer: Answer) -> Answer:
-    """Return the answer to a request with a secret, without words that may quote it."""
+    """Return the answer to a request with a secret, without Pangolin's message.
+
+    The message may quote the secret, so a fixed text replaces it.
+    """
     if answer.body is None:
         return replace(answer, text="")
     if _lacks_action(answer):
@@ -78,10 +85,11 @@ def wordless(answer: Answer) -> Answer:
 
 
 def masked(answer: Answer, secret: str) -> Answer:
-    """Return the answer to a request with a random secret, with only those words hidden.
+    """Return the answer to a request with a random secret, hiding the words that may echo it.
 
     Quotes and escapes leave letters and digits as they are, so an echo of such a secret has pieces
-    of it, even if it is cut short. Any other secret could come back in too many forms.
+    of it, even if it is cut short. Any other secret could come back in too many forms, so then
+    the whole message is hidden.
     """
     if _lacks_action(answer) or not _PLAIN_SECRET.fullmatch(secret):
         return wordless(answer)
@@ -113,6 +121,7 @@ def _lacks_action(answer: Answer) -> bool:
 
 
 def _lacks_route(answer: Answer) -> bool:
+    """Say whether the endpoint does not exist. For a missing object, Pangolin's 404 is JSON."""
     return answer.status == 404 and answer.body is None
 
 
@@ -126,6 +135,7 @@ def broken(request: str, problem: str) -> PangolinError:
 
 
 def _error(answer: Answer, request: str, action: str) -> PangolinError:
+    """Return the error for a failed answer, of the class by which callers tell the causes apart."""
     if _lacks_route(answer):
         return NoRouteError(
             f"this server does not know {request} (404, not JSON). Check that"
@@ -184,6 +194,7 @@ def lacks(action: str) -> PangolinError:
 
 
 def _forbidden(message: str, action: str) -> PangolinError:
+    """Return the error for a 403: a missing permission, a wrong organisation, or a refusal."""
     if _LACKS_ACTION in message:
         return lacks(action)
     if "organization" in message or _LACKS_ROOT in message:

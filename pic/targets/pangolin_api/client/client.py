@@ -15,6 +15,10 @@ from many threads; four requests are in flight at most.
 A create whose answer is lost is never sent again without a look: the client reads what Pangolin
 has and decides again. After any failure, what Pangolin has is closed rather than open, and the next
 call continues from there.
+
+A resource is ours if it has our marker, the niceId that this stack gives the host, or if it is the
+unmarked leftover of a killed create. To take it over is to update it instead of creating another.
+The base domain is the domain in Pangolin that a host is or lies below.
 """
 
 import time
@@ -110,6 +114,7 @@ class Catalogue:
         return self._memo.once("list", self._list).get(resource)
 
     def _list(self) -> dict[ResourceId, PublicResource]:
+        """Read all resources by their ids, and note their hosts for `may_have`."""
         rows = {row.id: row for row in self._reader.resources()}
         self._hosts |= {row.host for row in rows.values()}
         return rows
@@ -163,7 +168,11 @@ class Client:
     def _after_failure(
         self, error: PangolinError, wanted: Wanted, attempt: int
     ) -> tuple[PublicResource, ...]:
-        """Look what a failed create has left; none means that it may be sent again."""
+        """Wait after a failed create, and return the resources that the host has then.
+
+        A create whose answer was lost may have succeeded. If the result is empty, it has not, and
+        may be sent again. An error that another attempt cannot mend is raised.
+        """
         is_taken = isinstance(error, ConflictError)
         if not is_taken and not is_passing(error):
             raise error
@@ -242,6 +251,7 @@ class Client:
         self.sleep(ROUTES)
 
     def _create(self, wanted: Wanted) -> Live:
+        """Create a resource without targets, which is not yet public, and return it."""
         path = f"{self.reader.org_path}/{self.reader.dialect.word}"
         try:
             row = self.reader.request("PUT", path, "createResource", self._create_body(wanted))
@@ -263,6 +273,7 @@ class Client:
         return live
 
     def _create_body(self, wanted: Wanted) -> Raw:
+        """Return the body that creates a host or a port, in the form that this Pangolin knows."""
         body: dict[str, object] = {"name": wanted.host}
         port = wanted.port
         if port:
@@ -279,7 +290,10 @@ class Client:
         return body
 
     def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> ResourceId:
-        """Take over the resource of a host, if it is ours."""
+        """Update one of our existing resources of a host, delete our others, and return its id.
+
+        A `ConflictError` is raised before any change if one of `rows` is not ours.
+        """
         ours = [row for row in rows if naming.is_ours(row, wanted.nice_id)]
         _refuse_others([row for row in rows if row not in ours], wanted)
         # The one with our marker counts; otherwise the oldest.
@@ -294,9 +308,11 @@ class Client:
         return chosen.id
 
     def _finish_new(self, live: Live, wanted: Wanted) -> ResourceId:
-        """Finish a resource that this call has made, unless another one was first.
+        """Configure a resource that this call has created, and return the id that serves the host.
 
-        Pangolin 1.22 accepts a second resource of a host, so its silence proves nothing.
+        Pangolin 1.22 accepts a second resource of a host, so a successful create proves nothing.
+        If an older resource turns up, the new one is deleted. The older one is taken over if it has
+        our marker, and is a conflict otherwise.
         """
         try:
             self._finish(live, wanted, is_new=True)
@@ -316,6 +332,7 @@ class Client:
     def _finish(
         self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG, *, is_new: bool = False
     ) -> Lag:
+        """Update a resource. Unless it is gone, a failure becomes an `UnfinishedError`."""
         try:
             return ResourceUpdate(
                 reader=self.reader, sleep=self.sleep, live=live, wanted=wanted, is_new=is_new
@@ -331,6 +348,7 @@ def _is_udp(port: Port | None) -> bool:
 
 
 def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
+    """Raise a `ConflictError` if resources that are not ours have the wanted host."""
     if others:
         names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
         # Only the plan knows whose the resource is. Deleting an operator's ends a live route.
@@ -342,7 +360,11 @@ def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
 
 
 def _sendable(wanted: Wanted) -> Wanted:
-    """Return what can be sent of a resource, or refuse it."""
+    """Return a resource as it can be sent: for a port, without the fields that only hosts have.
+
+    Raises:
+        PangolinError: Pangolin would accept the resource, but serve something else.
+    """
     problems = steps.problems(wanted)
     if problems:
         raise invalid(f"host {wanted.host}: {'; '.join(problems)}")

@@ -31,9 +31,10 @@ FAILURES = 8
 
 
 class Patience:
-    """Lets requests take turns, until too many in a row have failed with all their retries.
+    """Limits the requests in flight, and stops all requests once too many in a row have failed.
 
-    A connection lasts for one reading or one deployment, so the next run tries again.
+    A request counts as failed only after all its retries. A connection lasts for one reading or one
+    deployment, so the next run tries again.
 
     Attributes:
         taken: How many requests have had their turn.
@@ -184,11 +185,16 @@ class Connection:
             return answer
 
     def _count_failure(self, method: str, problem: str) -> None:
-        # A create is sent once, so many fail in a short outage. The look that follows it counts.
+        """Count an unanswered request towards giving up on Pangolin, unless it is a create.
+
+        A create is not retried, so many fail in a short outage. The read that follows a failed
+        create counts instead.
+        """
         if method != "PUT":
             self._patience.failed(problem)
 
     def _send(self, method: str, target: str, body: Raw | None) -> Answer:
+        """Send a request with its retries; `target` is the path with its query."""
         headers = {
             "Accept": "application/json",
             "Authorization": f"Bearer {self._key}",
@@ -215,6 +221,7 @@ class Connection:
         return Answer(response.status, body=decoded, text=quote, retry_after=retry_after)
 
     def _unanswered(self, error: http.NoAnswerError) -> PangolinError:
+        """Return the error, with its remedy, for a rejected certificate or a missing answer."""
         cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
             remedy = Set("pangolinCa", "a file with the certificate of its issuer")
@@ -259,6 +266,7 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
 
 
 def _described(error: http.NoAnswerError) -> str:
+    """Return in a few words why a request got no answer."""
     if isinstance(error, http.LimitError):
         return str(error)
     if error.unconnected:

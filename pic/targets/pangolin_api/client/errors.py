@@ -82,7 +82,7 @@ def is_passing(error: PangolinError) -> bool:
 
 
 def is_not_allowed(error: PangolinError) -> bool:
-    """Say whether the key lacks the action for a request, or this Pangolin lacks its route."""
+    """Say whether the API key lacks the permission for a request, or Pangolin the endpoint."""
     lacks_action = isinstance(error, RejectedError) and error.kind is FailureClass.AUTH
     return lacks_action or isinstance(error, NoRouteError)
 

@@ -37,7 +37,8 @@ def read(reader: Reader) -> Providers:
     Raises:
         PangolinError: A list cannot be read.
     """
-    # A dialect that pic remembers has only its word, so then only a request tells the edition.
+    # The dialect is what openapi.json says. One that pic remembers from an earlier run has no
+    # fields (`update` is empty), so then only a request tells the edition.
     if reader.dialect.update and not reader.dialect.org_providers:
         return _of_free_edition(reader)
     try:
@@ -54,11 +55,13 @@ def read(reader: Reader) -> Providers:
 
 
 def _of_free_edition(reader: Reader) -> Providers:
+    """Return all providers of the server: in the free edition, each serves every organisation."""
     ids = _ids_by_name(reader.server_providers())
     return Providers(ids=ids, own=tuple(sorted(ids)))
 
 
 def _ids_by_name(rows: Iterable[Raw]) -> dict[str, str]:
+    """Return the id of each provider by its name; an empty id if several have that name."""
     ids: dict[str, str] = {}
     for row in rows:
         # An annotation cannot begin or end with a space.

@@ -1,7 +1,7 @@
 """Says for how long Pangolin's proxy may still use the access or the routes from before a change.
 
-A change that is held in part takes two runs, and so does one that is killed. The state carries the
-lag from the one to the other. No I/O.
+A change takes two runs if a part of it is held until someone approves it, or if the first run is
+killed. Pulumi's state carries the lag from the first run to the second. No I/O.
 """
 
 import math
@@ -34,7 +34,7 @@ NO_LAG = Lag()
 
 
 def outputs(lag: Lag, now: float) -> dict[str, int]:
-    """Return what the state keeps of a lag."""
+    """Return the outputs that keep a lag in the state: the times at which its parts end."""
     ends = {ACCESS_SETTLES: lag.access, ROUTES_SETTLE: lag.routes}
     return {name: math.ceil(now + seconds) for name, seconds in ends.items() if seconds}
 
@@ -59,7 +59,8 @@ def left(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
 
 
 def _lag_of_tightening(before: Wanted, wanted: Wanted) -> float:
-    # What closes is what would open on the way back.
+    """Return for how many seconds the proxy may still admit visitors whom a change shuts out."""
+    # The change restricts exactly those parts that the reverse change would widen.
     closed = {it.part for it in widenings(wanted.declared, before.declared)}
     if closed.intersection((*policy.MEMBERS, policy.Part.EMAILS)):
         return MEMBERS

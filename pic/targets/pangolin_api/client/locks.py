@@ -2,6 +2,9 @@
 
 Pangolin replaces a lock by deleting it, hashing the value and storing it. A host whose only login
 that is, is open in between, and the proxy's cache keeps it so for seconds.
+
+A lock is a password, a PIN or basic authentication. Its stamp names the version of the Secret that
+its value comes from.
 """
 
 from typing import NamedTuple
@@ -40,7 +43,10 @@ class LockChange:
 
 
 def compare(live: Live, wanted: Wanted) -> LockChange:
-    """Return what happens to the locks."""
+    """Return which locks stay, are removed (`going`) and are set (`coming`).
+
+    An empty stamp in `wanted.locks` asks to remove a lock. A lock that is not named there stays.
+    """
     have = frozenset(live.locks)
     asked = frozenset(name for name, stamp in wanted.locks.items() if stamp)
     coming = (asked - have) | (asked & wanted.renewed)

@@ -50,7 +50,11 @@ class Refusals:
         self._unanswered: PangolinError | None = None
 
     def answer(self, path: str, send: Callable[[], Answer]) -> Answer:
-        """Send a request, unless the first one for its route was refused."""
+        """Send a request, or return the refusal that the first request for its route got.
+
+        A route is a path without its ids. If the key may not read `/resource/1/rules`, then
+        `/resource/2/rules` gets the same answer without a request.
+        """
         route = re.sub(r"/\d+", "/ID", path)
         # The other threads wait for the first answer, which may spare them their requests.
         with self._lock:

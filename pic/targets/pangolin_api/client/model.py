@@ -1,4 +1,9 @@
-"""Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists."""
+"""Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists.
+
+A lock is a password, a PIN or basic authentication. Its stamp names the version of the Secret that
+its value comes from. The marker is the niceId by which a stack recognises its resources. A target
+is Pangolin's word for a backend.
+"""
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -106,7 +111,7 @@ class Wanted(HostOrPort):
 
     @property
     def declared(self) -> AccessPolicy:
-        """Who gets in by what it sets. Roles and users have their ids for names."""
+        """The access policy that this resource asks for. Roles and users are named by their ids."""
         locks: dict[str, Any] = dict(self.locks)
         rules = None if self.rules is None else tuple(it.planned for it in sorted(self.rules))
         access = Access(
@@ -168,7 +173,7 @@ class Live(HostOrPort):
 
     @property
     def in_force(self) -> AccessPolicy:
-        """Who gets in, as far as it was read. Roles and users have their ids for names."""
+        """The access policy in force, as far as it was read. Roles and users are named by id."""
         locks: dict[str, Any] = dict.fromkeys(self.locks, "")
         return AccessPolicy(
             enabled=self.flag(ENABLED) is not False,

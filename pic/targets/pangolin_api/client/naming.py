@@ -34,7 +34,10 @@ def stack_of(nice: str) -> str:
 
 
 def is_of_stack(nice: str, stack: str) -> bool:
-    """Say whether a stack with a name may have given a niceId, whatever its id is."""
+    """Say whether a niceId may come from a stack with this name, whatever that stack's id is.
+
+    The name is compared as niceIds spell it, so `my_stack` matches `pic-my-stack-…`.
+    """
     return bool(stack) and stack_of(nice) == stack_of(nice_id(stack, stack_id="", host=""))
 
 
@@ -64,7 +67,10 @@ def is_ours(resource: PublicResource, nice: str) -> bool:
 
 
 def is_unfinished(resource: PublicResource) -> bool:
-    """Say whether a resource is what a killed create leaves: named by its host, without targets."""
+    """Say whether a resource is what a killed create leaves: named by its host, without targets.
+
+    Such a resource has no marker yet, and is an HTTP host or a port, as all that pic creates.
+    """
     is_marked = resource.nice_id.startswith(_MARK)
     is_bare = resource.name == resource.host and not resource.targets
     return is_bare and not is_marked and (resource.http or resource.port is not None)

@@ -101,6 +101,7 @@ def _choices(schema: Raw, name: str) -> frozenset[str]:
 
 
 def _body_fields(paths: Raw, path: str, method: str) -> frozenset[str]:
+    """Return the names of all fields that the JSON body of a request may have."""
     return frozenset(_properties(_schema(paths, path, method)))
 
 
@@ -109,6 +110,7 @@ def _schema(paths: Raw, path: str, method: str) -> Raw:
 
 
 def _properties(schema: Raw) -> Iterator[str]:
+    """Yield the names of the fields of a schema, and of all its alternatives."""
     yield from part(schema, "properties")
     # A resource is one of several kinds, so its schema has alternatives.
     for keyword in ("allOf", "anyOf", "oneOf"):

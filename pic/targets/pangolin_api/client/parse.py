@@ -33,7 +33,7 @@ from pic.targets.pangolin_api.client.model import (
 HEADERS = "headers"
 REQUEST_HEADERS = "requestHeaders"
 RESPONSE_HEADERS = "responseHeaders"
-# Pangolin stores them for a port too, where nothing heeds them.
+# Pangolin stores these switches for a port too, where nothing heeds them.
 _OF_PORT = dict.fromkeys((SSO, WHITELIST, RULED, BLOCK), False)
 _EXACT = "cname"  # the kind of a base domain that covers no host below it
 _LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing reports it as online
@@ -44,7 +44,7 @@ _NO_LOCKS: frozenset[str] = frozenset()
 
 
 def flag(row: Raw, name: str) -> bool | None:
-    """Return a switch; None for anything else, which must never count as off.
+    """Return a boolean field; None if it is missing or no boolean, which never counts as off.
 
     On SQLite, the switches that Pangolin computes in a query arrive as 0 and 1.
     """
@@ -103,7 +103,11 @@ def user(row: Raw) -> User:
 
 
 def listed(row: Raw) -> PublicResource:
-    """Parse a row of the list of resources."""
+    """Parse a row of the list of resources.
+
+    A port has no login, whatever Pangolin has stored for it. A lock is a password, a PIN or basic
+    authentication.
+    """
     port = _port(row)
     lock_ids: dict[str, int] = {}
     for name, endpoint in locks.ROUTES.items():
@@ -135,7 +139,7 @@ def listed(row: Raw) -> PublicResource:
 
 
 def _port(row: Raw) -> str:
-    """Return the name of the port of a raw resource; empty for any other."""
+    """Return a name such as `tcp:5432` if the resource is a TCP or UDP port; otherwise empty."""
     # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
     kind = row.get("mode")
     if not kind and flag(row, "http") is False:
@@ -152,6 +156,7 @@ def _listed_site(row: Raw) -> ListedSite:
 
 
 def _listed_target(row: Raw) -> PublicTarget:
+    """Parse a target as the list of resources shows it, which is without its path."""
     return PublicTarget(
         id=number(row, "targetId"),
         site=integer(row.get("siteId")) or 0,

@@ -2,6 +2,12 @@
 
 Under a shared policy, the proxy heeds the lists of the policy and those of the resource, whose
 rules come first. A part that the key may not read is said to be unknown, never taken for empty.
+
+A part is one aspect of access, such as the rules or the share links. "The list" is the list of all
+resources, and `row` is an entry of it. `LISTS` are the parts that take a request of their own.
+Members are roles and users. A shared policy is a set of access settings in Pangolin that several
+resources use. An `AccessPolicy` marks the parts that were not requested as `remembered`, and those
+whose request failed as `unknown`.
 """
 
 from collections.abc import Callable, Collection, Mapping
@@ -39,7 +45,10 @@ Row = TypeVar("Row")
 
 
 def listed(row: PublicResource) -> AccessPolicy:
-    """Return who gets in as far as the list says it. It has the login that the proxy uses."""
+    """Return the access policy as far as the list of resources shows it, without a request.
+
+    The list has the login that the proxy uses. The parts that it lacks are marked as `remembered`.
+    """
     if row.port:
         return AccessPolicy(enabled=row.enabled)
     locks: dict[str, Any] = dict.fromkeys(row.locks, "")
@@ -158,6 +167,10 @@ def _policy_of(
     members: Members | None,
     asked: Collection[Part],
 ) -> AccessPolicy:
+    """Return the access policy of a resource whose lists named in `asked` have been read.
+
+    If the resource has a shared policy, that is read here, with all lists.
+    """
     if row.port:
         return listed(row)
     shared_policy_id = live.policy
@@ -190,6 +203,10 @@ def _policy_of(
 
 
 def _with_unknown_parts(policy: AccessPolicy, errors: Mapping[Part, PangolinError]) -> AccessPolicy:
+    """Return a policy in which the parts that could not be read are unknown, with the reasons.
+
+    A part that the key may not read, or whose endpoint Pangolin lacks, is also `unlistable`.
+    """
     if not errors:
         return policy
     unlistable = policy.unlistable.union(part for part in errors if is_not_allowed(errors[part]))
@@ -198,22 +215,28 @@ def _with_unknown_parts(policy: AccessPolicy, errors: Mapping[Part, PangolinErro
 
 
 def _asking_for(parts: Collection[Part]) -> Access:
+    """Return an `Access` that only names these lists: a reader reads each that is not None."""
     named: dict[str, Any] = {part.value: () for part in LISTS if part in parts}
     return Access(**named)
 
 
 def _with_lists(reader: Reader, live: Live, parts: Collection[Part]) -> Live:
+    """Return a resource with those of the given lists read that are switched on."""
     return reader.with_access(live, _asking_for(_switched_on(live, parts)))
 
 
 def _switched_on(live: Live, parts: Collection[Part]) -> list[Part]:
-    """Return the lists that count. Beside a whitelist the members do, as `sso` may replace it."""
+    """Return those of `parts` that are lists whose switch is on.
+
+    Roles and users also count while only the whitelist is on, because `sso` may replace it.
+    """
     is_on = {part: live.flag(_SWITCHES[part]) for part in LISTS}
     is_on |= dict.fromkeys(MEMBERS, live.flag(SSO) or live.flag(WHITELIST))
     return [part for part in parts if is_on.get(part)]
 
 
 def _of_private(reader: Reader, row: PublicResource, members: Members | None) -> AccessPolicy:
+    """Read the access policy of a private resource: its roles, users and machine clients."""
     asked = Access(roles=(), users=())
     live = private.live(reader, row.id, asked)
     if live is None:
@@ -227,7 +250,10 @@ def _of_private(reader: Reader, row: PublicResource, members: Members | None) ->
 
 
 def _with_shared_policy(reader: Reader, live: Live) -> Live:
-    """Return the resource as if all that its shared policy has were its own."""
+    """Return the resource as if all that its shared policy has were its own.
+
+    If the shared policy cannot be read, all lists are marked as unread.
+    """
     path = f"{reader.path(live.id)}/policies"
     live = replace(live, fields={**live.fields, POLICY: None, INLINE: None})
     why: PangolinError
@@ -241,6 +267,7 @@ def _with_shared_policy(reader: Reader, live: Live) -> Live:
 
 
 def _merged_with_shared(reader: Reader, live: Live, policies: Raw) -> Live:
+    """Read a resource's own lists, and add those of `policies`, the answer for its policies."""
     shared = mapping(policies.get("sharedPolicy"), "sharedPolicy")
     inline = mapping(policies.get("defaultPolicy"), "defaultPolicy")
     shared_rules = _rows(shared, "rules", parse.rule)
@@ -269,7 +296,7 @@ def _rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
 
 
 def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPolicy:
-    """Count the links that have not expired.
+    """Return a policy with the number of the resource's share links that have not expired.
 
     Pangolin lists those of all resources even if it is asked for one, and with a wrong total.
     """

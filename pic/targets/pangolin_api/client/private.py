@@ -1,7 +1,7 @@
 """Reads private resources, which only Pangolin's clients reach, in the shape of public ones.
 
 Only the list has their sites. They have one switch for both a block and a disabled host, so the
-name says which of them is meant.
+name says which of them is meant, such as `wiki.example.com (blocked)`.
 """
 
 from pic.core.json_values import Raw, integer, sequence, text
@@ -34,12 +34,16 @@ def resources(reader: Reader) -> tuple[PublicResource, ...]:
 
 
 def listing(reader: Reader) -> tuple[tuple[PublicResource, Live], ...]:
-    """Return the same, each also with all else that the list has: not who passes."""
+    """Return every private resource, as a row of the list and as a `Live` without members."""
     return reader.pages(f"{reader.org_path}/site-resources", "siteResources", LIST, _parsed)
 
 
 def live(reader: Reader, number: ResourceId, wanted: Asked | None = None) -> Live | None:
-    """Read a private resource as `Reader.live` reads a public one; None if it is gone."""
+    """Read a private resource as `Reader.live` reads a public one; None if it is gone.
+
+    Pangolin's list is read for that, unless the reader already has the resource's row. Roles and
+    users are read only if `wanted` sets them.
+    """
     found: Live | None
     if isinstance(reader, ResourceReader):
         found = _as_live(reader.row, {"domainId": reader.row.domain_id})
@@ -64,6 +68,7 @@ def clients(reader: Reader, number: ResourceId) -> int:
 
 
 def _parsed(row: Raw) -> tuple[PublicResource, Live]:
+    """Parse a row of the list of private resources, as a listed and as a live resource."""
     name = text(row.get("name"))
     is_on = parse.flag(row, ENABLED) is not False
     is_http = row.get("mode") == MODE
@@ -90,6 +95,10 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
 
 
 def _as_live(listed: PublicResource, extra_fields: Raw) -> Live:
+    """Return a private resource in the shape of a public one: `sso` on, a target for each site.
+
+    Its targets are no objects in Pangolin, so their ids are 0.
+    """
     fields = {
         **extra_fields,
         "name": listed.name,
@@ -107,6 +116,7 @@ def _as_live(listed: PublicResource, extra_fields: Raw) -> Live:
 
 
 def _sites(row: Raw) -> tuple[ListedSite, ...]:
+    """Return the sites of a private resource, which its row has as three parallel lists."""
     ids = [integer(it) or 0 for it in sequence(row.get("siteIds"), "siteIds")]
     keys = [str(site_id) for site_id in ids]
     names = dict(zip(keys, sequence(row.get("siteNiceIds"), "siteNiceIds"), strict=False))

@@ -1,6 +1,8 @@
 """Creates, updates and deletes private resources, and reads back what Pangolin has then.
 
-A request that fails may have changed the backend and not the members, so members go first.
+A request that fails may have changed the backend and not the members, so members are removed
+first. Members are the roles and users who may reach a resource. A resource is ours if it has the
+wanted niceId.
 """
 
 import contextlib
@@ -62,6 +64,7 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
 
 
 def _create(reader: Reader, body: Raw) -> ResourceId:
+    """Send the request that creates a private resource, and return its id."""
     path = f"{reader.org_path}/site-resource"
     # With TLS, it would answer no one until Pangolin has a certificate. The tunnel encrypts.
     new = {"roleIds": [], "userIds": [], "clientIds": [], "ssl": False, **body}
@@ -116,6 +119,7 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
 
 
 def _explained(error: PangolinError) -> PangolinError:
+    """Return a clearer error if an update failed because Pangolin is too old; else the same one."""
     # An older Pangolin wants all members in each update, and pic leaves some to the dashboard.
     if isinstance(error, RejectedError) and _MISSING_MEMBERS.search(error.quote):
         return RejectedError(
@@ -127,7 +131,7 @@ def _explained(error: PangolinError) -> PangolinError:
 
 
 def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
-    """Yield the request that takes away the members who go, if there are any."""
+    """Yield the body of an update that only removes roles and users, if any are to be removed."""
     parts = (("roleIds", live.roles, wanted.roles), ("userIds", live.users, wanted.users))
     staying = {
         name: [it for it in have if it in asked]
@@ -140,7 +144,10 @@ def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
 
 
 def close(reader: Reader, number: ResourceId, wanted: Wanted) -> None:
-    """Try to switch a resource off by itself, if it should be: the rest may be what fails."""
+    """Try to switch a resource off if it should be blocked or disabled, and ignore a failure.
+
+    The request has nothing else, because another field may be why the whole update has failed.
+    """
     switch = _switch_fields(wanted)
     if not switch[ENABLED]:
         with contextlib.suppress(PangolinError):
@@ -148,7 +155,7 @@ def close(reader: Reader, number: ResourceId, wanted: Wanted) -> None:
 
 
 def delete(reader: Reader, number: ResourceId) -> None:
-    """Delete a private resource, if it exists, and look that it is gone.
+    """Delete a private resource, if it exists, and verify that it is gone.
 
     Raises:
         PangolinError: It still exists, as far as pic knows.
@@ -163,6 +170,7 @@ def delete(reader: Reader, number: ResourceId) -> None:
 
 
 def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
+    """Read a private resource with the members that `wanted` sets, or raise a `GoneError`."""
     live = private.live(reader, number, wanted)
     if live is None:
         raise GoneError(
@@ -172,6 +180,11 @@ def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
 
 
 def _switch_fields(wanted: Wanted) -> Raw:
+    """Return the name and the `enabled` field of a private resource.
+
+    Pangolin has no block for it. So a blocked one is disabled, and its name says that it is
+    blocked.
+    """
     name = wanted.host
     if wanted.block:
         name += private.BLOCKED if wanted.enabled else private.BLOCKED_AND_DISABLED
@@ -179,12 +192,14 @@ def _switch_fields(wanted: Wanted) -> Raw:
 
 
 def _body(wanted: Wanted) -> Raw:
+    """Return the body of an update. It leaves out the members that pic does not set."""
     body = {
         **_switch_fields(wanted),
         "niceId": wanted.nice_id,
         "roleIds": None if wanted.roles is None else sorted(wanted.roles),
         "userIds": None if wanted.users is None else sorted(wanted.users),
-        # A held host whose site was deleted has no backend, and may still be closed.
+        # A host that is planned as it is live has no backend if its site was deleted. It may still
+        # be closed.
         **(_backend_fields(wanted) if wanted.targets else {}),
     }
     return _without_nulls(body)
@@ -196,6 +211,7 @@ def _without_nulls(body: Raw) -> Raw:
 
 
 def _backend_fields(wanted: Wanted) -> Raw:
+    """Return the fields for the host and its one backend; raise for several backends or a path."""
     backends = {(it.ip, it.port, it.method) for it in wanted.targets}
     if len(backends) != 1 or any(it.path for it in wanted.targets):
         raise invalid(f"{wanted.host} is private, so it must have exactly one backend and no paths")
@@ -213,6 +229,7 @@ def _backend_fields(wanted: Wanted) -> Raw:
 
 
 def _differences(live: Live, wanted: Wanted) -> Iterator[str]:
+    """Yield a phrase for each part of a resource that is not as wanted, or could not be read."""
     backends = {
         (integer(it.get("siteId")), text(it.get("ip")), integer(it.get("port")), it.get("method"))
         for it in (target.fields for target in live.targets)

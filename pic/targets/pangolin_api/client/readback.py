@@ -2,6 +2,10 @@
 
 That Pangolin has accepted a request says little: several versions store a switch in a place that
 the proxy does not read.
+
+A gap is such a difference. It opens if it may admit visitors who were not asked for. A lock is a
+password, a PIN or basic authentication. An empty stamp in `Wanted.locks` asks to remove the lock. A
+shared policy is a set of access settings in Pangolin that several resources use.
 """
 
 from collections.abc import Iterator, Mapping
@@ -104,6 +108,7 @@ def gaps(
 
 
 def _switch_gaps(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
+    """Yield a gap if a switch was read and is not as wanted; `opens` is passed on to the gap."""
     value = live.flag(name)
     if name in live.fields and value is not wanted:
         state = {True: "on", False: "off", None: "unknown"}[value]
@@ -111,6 +116,7 @@ def _switch_gaps(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterato
 
 
 def _login_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
+    """Yield the gaps of `sso`, of the whitelist's switch and of its emails."""
     # Each kind of login is one more way in, so one too many opens, as none at all does.
     lacks_login = wanted.declared.has_login and not live.in_force.has_login
     sso_opens = lacks_login if wanted.sso else wanted.declared.has_login
@@ -126,6 +132,10 @@ def _login_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Misma
 
 
 def _lock_gaps(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Mismatch]:
+    """Yield a gap for each lock that is missing, or should have been removed or replaced.
+
+    A lock gets a new id with each value. So one that still has its id in `ended` was not replaced.
+    """
     for name, stamp in sorted(wanted.locks.items()):
         if name not in live.locks:
             if stamp:
@@ -137,6 +147,10 @@ def _lock_gaps(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator
 
 
 def _member_gaps(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
+    """Yield the gaps of the roles and users that pic sets.
+
+    If pic cannot see all users, the wanted ones count as present.
+    """
     if wanted.roles is not None:
         yield from _list_gaps("role", live.roles, wanted.roles, opens=wanted.sso)
     if wanted.users is not None:
@@ -151,6 +165,7 @@ def _member_gaps(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
 def _list_gaps(
     noun: str, live: frozenset[object], wanted: frozenset[object], *, opens: bool
 ) -> Iterator[Mismatch]:
+    """Yield one gap for surplus entries of a list, and one for missing ones, which never opens."""
     if surplus := live - wanted:
         yield Mismatch(f"{noun} {_first_few(surplus)} is still there", opens)
     if missing := wanted - live:
@@ -158,6 +173,10 @@ def _list_gaps(
 
 
 def _rule_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
+    """Yield the rules that are missing or surplus, or that their order differs.
+
+    A missing DROP opens, and so does a surplus ACCEPT.
+    """
     if wanted.rules is None:
         return
     used = {_line(rule): rule.action for rule in live.rules_in_force}
@@ -179,6 +198,7 @@ def _line(rule: PangolinRule) -> str:
 
 
 def _first_few(values: frozenset[object]) -> str:
+    """Return the first values for a message, such as `a, b, c and 2 more`."""
     shown = sorted(map(str, values))
     rest = f" and {len(shown) - _MOST_SHOWN} more" if len(shown) > _MOST_SHOWN else ""
     return f"{', '.join(shown[:_MOST_SHOWN])}{rest}"

@@ -2,6 +2,11 @@
 
 A list has two forms of paging. Both fall back to defaults without an error, so a list counts only
 when it is as long as its own total, with each id once.
+
+An action is a permission of the API key, such as `createResource`. A lock is a password, a PIN or
+basic authentication. From Pangolin 1.19 on, a resource keeps its access settings in an inline
+policy of its own, or uses a shared policy. In the methods that read lists, `name` is the list's
+field in the answer, and `make` parses one row.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -66,7 +71,10 @@ def live_of(row: Raw, request: str) -> Live:
 
 
 def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
-    """Return a resource with the login that the list shows, which is the one of the proxy."""
+    """Return a resource with the login and the locks that the list of resources shows for it.
+
+    The list has the switches that the proxy uses. The resource's own answer may have others.
+    """
     row = next((row for row in rows if row.id == live.id), None)
     if row is None:
         return live
@@ -76,6 +84,7 @@ def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
 
 
 def _by_number(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
+    """Return the query for the next page of a list that is paged by page numbers."""
     query = {"page": str(pages + 1), "pageSize": str(PAGE)}
     return {**query, "query": search} if search else query
 
@@ -93,7 +102,7 @@ class Reader:
 
     Attributes:
         org_lists: The lists of the organisation that its `ResourceReader`s share.
-        refusals: What they have learnt not to ask for.
+        refusals: The routes that Pangolin has refused them, which they do not ask for again.
         kept: If given, it keeps their answers for later looks at the same resource, by its id.
     """
 
@@ -105,7 +114,7 @@ class Reader:
     kept: dict[int, Memo] | None = field(default=None, compare=False, repr=False)
 
     def for_host(self, row: PublicResource) -> "ResourceReader":
-        """Return a reader for one look at a resource of the list."""
+        """Return a reader for one resource of the list, which sends no request twice."""
         own = Memo() if self.kept is None else self.kept.setdefault(row.id, Memo())
         return ResourceReader(
             connection=self.connection,
@@ -242,13 +251,19 @@ class Reader:
         return f"/{self.dialect.word}/{resource}"
 
     def with_access(self, live: Live, wanted: Asked) -> Live:
-        """Return a resource with the parts that are asked for; none under a shared policy."""
+        """Return a resource with those of its rules, roles, users and emails that `wanted` sets.
+
+        Under a shared policy, none of them is read.
+        """
         return self.with_parts(
             live, wanted, self.path(live.id), ("rules", "roles", "users", "emails")
         )
 
     def with_parts(self, live: Live, wanted: Asked, path: str, names: Iterable[str]) -> Live:
-        """Do the same for a resource at any path, of a kind that has only the named parts."""
+        """Return the resource at `path` with each list in `names` read that `wanted` sets.
+
+        A list that Pangolin rejects is noted in `Live.unread`. Under a shared policy, none is read.
+        """
         readers = {
             "rules": self._with_rules,
             "roles": self._with_roles,
@@ -264,14 +279,16 @@ class Reader:
         return live
 
     def _with_rules(self, live: Live, path: str) -> Live:
+        """Return a resource with its rules read, sorted by priority."""
         read_own_route = partial(
             self.pages, f"{path}/rules", "rules", "listResourceRules", parse.rule, _by_offset
         )
         rows = self._access_list(live, read_own_route, "rules", parse.rule)
-        # Only the single list comes in the order of the priorities.
+        # The rules of an inline policy do not come in the order of their priorities.
         return replace(live, rules=tuple(sorted(rows, key=lambda row: row[1].priority)))
 
     def _with_roles(self, live: Live, path: str) -> Live:
+        """Return a resource with its roles read, except the role of administrators."""
         read_own_route = partial(
             self.rows, f"{path}/roles", "roles", "listResourceRoles", parse.role
         )
@@ -289,11 +306,12 @@ class Reader:
             try:
                 users += self._from_inline_policy(live, "users", parse.user)
             except (RejectedError, NoRouteError) as error:
-                # Keys that were made for an earlier pic lack the action.
+                # A key that was made for pic 0.1.0, which did not use the action, may lack it.
                 hidden = error
         return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
 
     def _with_emails(self, live: Live, path: str) -> Live:
+        """Return a resource with the emails of its whitelist read."""
         action = "getResourceWhitelist"
         read_own_route = partial(self.rows, f"{path}/whitelist", "whitelist", action, parse.email)
         emails = self._access_list(live, read_own_route, "emailWhiteList", parse.email)
@@ -319,6 +337,7 @@ class Reader:
             raise
 
     def _from_inline_policy(self, live: Live, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+        """Read one list, such as `users`, from the inline policy of a resource."""
         path = f"{self.path(live.id)}/policies"
         policy = self.get(path, POLICY_ACTION).get("defaultPolicy")
         return self._parse_rows(policy if isinstance(policy, dict) else {}, name, path, make)[0]
@@ -377,7 +396,7 @@ class Reader:
         )
 
     def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
-        """Read a path. A `ResourceReader` answers from memory here."""
+        """Return what `read` returns. A `ResourceReader` overrides this to cache it by its path."""
         return read()
 
     def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
@@ -386,6 +405,7 @@ class Reader:
     def _parse_rows(
         self, data: Raw, name: str, path: str, make: Callable[[Raw], Row]
     ) -> tuple[list[Row], int]:
+        """Return the parsed rows of one answer, and how many rows the list has on all its pages."""
         if not isinstance(data.get(name), list):
             raise answers.broken(f"GET {path}", f"it has no list {name}")
         try:
@@ -423,13 +443,14 @@ class ResourceReader(Reader):
         name: str,
         make: Callable[[Raw], Row],
     ) -> Sequence[Row]:
-        """Prefer the inline policy, whose one answer has all lists."""
+        """Read a list from the inline policy, which has all lists, or else by its own route."""
         if live.has_inline_policy:
             with suppress(RejectedError, NoRouteError):
                 return self._from_inline_policy(live, name, make)
         return read_own_route()
 
     def _result(self, path: str, read: Callable[[], Row], /) -> Row:
+        """Read a path once: for all resources if it is the organisation's, else for this one."""
         memo = self.org_lists if path.startswith(self.org_path) else self.own
         return memo.once(path, read)
 

@@ -1,7 +1,7 @@
-"""Unpublishes hosts, and looks that their resources are gone.
+"""Unpublishes hosts, and verifies that their resources are gone.
 
-Each request costs Pangolin the same, so many removals share one look: the list, as soon as enough
-deletes are done or no other one is on its way.
+A look is that verification. Each request costs Pangolin the same, so many removals share one look
+at the list of resources, as soon as enough deletes are done or no other delete is in flight.
 """
 
 from collections.abc import Mapping
@@ -29,7 +29,7 @@ class Removals:
         self._waiting: dict[ResourceId, Future[None]] = {}
 
     def remove(self, resource: ResourceId, port: Port | None = None) -> None:
-        """Delete a resource as `Client.delete` does, and look that it is gone.
+        """Delete a resource as `Client.delete` does, and verify that it is gone.
 
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
@@ -47,7 +47,10 @@ class Removals:
         look.result()
 
     def _finish_sending(self) -> Looks:
-        """Return the removals that are to be looked at now."""
+        """Count one delete as finished, and return the removals that this thread has to verify.
+
+        There are none while other deletes are in flight and few removals wait.
+        """
         with self._lock:
             self._sending -= 1
             if self._sending and len(self._waiting) < _MANY:
@@ -57,7 +60,7 @@ class Removals:
             return due
 
     def _look(self, due: Looks) -> None:
-        """Look which resources are left, and tell all that wait for it."""
+        """Verify that resources are gone, and give each waiting thread its result or error."""
         try:
             left = self._still_existing(due)
         except PangolinError as error:
@@ -71,6 +74,10 @@ class Removals:
                 look.set_result(None)
 
     def _still_existing(self, due: Looks) -> set[ResourceId]:
+        """Return ids that Pangolin still has, among them those of `due` that are not gone.
+
+        A few resources are asked for one by one. For more, the whole list is cheaper.
+        """
         reader = self._client.reader
         if len(due) <= _FEW:
             return {resource for resource in due if reader.exists(resource)}

@@ -7,6 +7,9 @@ ACCEPT opens and DROP closes, wherever they are. So before the targets change, A
 come; afterwards, ACCEPTs come and DROPs go. PASS asks for the login: it closes against an ACCEPT
 below it, and opens against a DROP below it. Where both are below one that comes or goes, the
 ACCEPTs go for as long as the change takes, since then PASS only opens. No I/O.
+
+A rule is "below" another if Pangolin evaluates it later, so its priority is a higher number. To
+open is to admit more visitors, and to close is to admit fewer. Targets are the backends.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -35,7 +38,7 @@ class RuleBatch:
 
 @frozen
 class LoginPhases:
-    """Whether a visitor has to log in whom no rule concerns.
+    """Whether a visitor has to log in if no rule matches the request.
 
     Attributes:
         before: Before the targets change.
@@ -83,7 +86,7 @@ class RuleChange:
         *,
         is_ruled: bool,
     ) -> None:
-        """Decide it.
+        """Decide which live rules stay, which are deleted, and which rules are created.
 
         Args:
             live: The rules that Pangolin has.
@@ -106,13 +109,17 @@ class RuleChange:
             self._find_gone_and_new(live, rules)
 
     def _find_gone_and_new(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
+        """Note the live rules to delete and the `rules` to create, given those that are kept."""
         kept_priorities = {rule.priority for rule in self._kept.values()}
         self._gone = [(rule_id, rule) for rule_id, rule in live if rule_id not in self._kept]
         self._new = [rule for rule in rules if rule.priority not in kept_priorities]
 
     @property
     def closing(self) -> tuple[RuleBatch, ...]:
-        """What happens before the targets change, in this order."""
+        """The rules to create and delete before the targets change, in this order.
+
+        If the live rules are not in force, all that are not kept are deleted first.
+        """
         if not self._is_ruled:
             gone = tuple(rule_id for rule_id, _ in self._gone)
             return (RuleBatch(old=gone), RuleBatch(new=self._new_rules(_DROP, _PASS)))
@@ -146,7 +153,10 @@ class RuleChange:
 
     @property
     def _passes_coming_early(self) -> tuple[PangolinRule, ...]:
-        """Each PASS that comes before the targets change, since it only closes."""
+        """The new PASS rules with no live DROP below them.
+
+        They only close, so they are created before the targets change.
+        """
         present = [*self._kept.values(), *(rule for _, rule in self._gone)]
         return tuple(
             rule for rule in self._new_rules(_PASS) if not _has_below(_DROP, rule, present)
@@ -154,7 +164,10 @@ class RuleChange:
 
     @property
     def _passes_leaving_early(self) -> list[LiveRule]:
-        """Each PASS that goes before the targets change, since it does not only close."""
+        """The PASS rules to delete that have a kept or new DROP below them.
+
+        They let visitors past that DROP, so they are deleted before the targets change.
+        """
         staying = [*self._kept.values(), *self._new]
         return [
             (rule_id, rule)
@@ -164,7 +177,11 @@ class RuleChange:
 
     @property
     def _has_two_way_pass(self) -> bool:
-        """Whether a PASS opens and closes at once, because of an ACCEPT that stays below it."""
+        """Whether a PASS that comes late or goes early has a kept ACCEPT below it.
+
+        Such a PASS opens against a DROP and closes against the ACCEPT, so no moment is safe to
+        change it. That matters only while the host has a login for the PASS to ask for.
+        """
         late = [rule for rule in self._new_rules(_PASS) if rule not in self._passes_coming_early]
         passes: list[PangolinRule] = []
         if self._logins.between:
@@ -181,20 +198,23 @@ class RuleChange:
 
 
 def _has_below(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
-    """Say whether rules below another one have an action."""
+    """Say whether one of `rules` has an action, and a priority at or after that of `above`."""
     return any(it.action == action and it.priority >= above.priority for it in rules)
 
 
 def _aligned(
     live: Sequence[LiveRule], wanted: Sequence[PangolinRule]
 ) -> tuple[dict[int, PangolinRule], tuple[PangolinRule, ...]]:
-    """Return the live rules that stay, by their ids, and all rules as Pangolin should have them."""
+    """Return the live rules that stay, by their ids, and all rules as Pangolin should have them.
+
+    Those have the priority of the live rule that stays for them, or a new one in between.
+    """
     ordered = sorted(set(wanted))
     kept = _longest_common(_one_per_priority(live), ordered)
     priorities = list(_priorities(kept, len(ordered)))
     staying = {rule_id: rule for _, (rule_id, rule) in kept}
     if None in priorities:
-        # There is no room, so all of them come after the live ones, which then go.
+        # There is no room, so all wanted rules come after the live ones, which are then deleted.
         highest = max(rule.priority for _, rule in live)
         priorities = [highest + _STEP * nth for nth in range(1, len(ordered) + 1)]
         staying = {}
@@ -206,7 +226,7 @@ def _aligned(
 
 
 def _one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
-    """Return the live rules in their order, one for each priority."""
+    """Return the live rules in their order. Of those with one priority, the lowest id counts."""
     first: dict[int, LiveRule] = {}
     for rule_id, rule in sorted(live, key=lambda it: (it[1].priority, it[0])):
         first.setdefault(rule.priority, (rule_id, rule))
@@ -214,7 +234,11 @@ def _one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
 
 
 def _longest_common(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
-    """Return the longest part of the live rules that the wanted ones have in the same order."""
+    """Return the longest common subsequence of the live and the wanted rules, which can stay.
+
+    Each entry is a position in `wanted` with its live rule. `table[i][j]` is the result for the
+    first i live rules and the first j wanted ones.
+    """
     table: list[list[Pairs]] = [[()] * (len(wanted) + 1)]
     for rule_id, rule in live:
         row: list[Pairs] = [()]
@@ -238,7 +262,11 @@ def _serves_as(live: PangolinRule, wanted: PangolinRule) -> bool:
 
 
 def _priorities(kept: Pairs, count: int) -> Iterator[int | None]:
-    """Yield a priority for each wanted rule; None where there is no room for one."""
+    """Yield a priority for each of `count` wanted rules; None where there is no room for one.
+
+    A kept rule keeps its priority. New rules are spread over the gap before the next kept one, or
+    follow the last kept one at distances of `_STEP`.
+    """
     next_position = 0
     last_priority = 0
     for position, (_, rule) in kept:

@@ -5,6 +5,9 @@ differently before a host depends on it.
 
 The host and the ports have no targets, so the proxy gets no route for them. A private resource must
 have a destination, and gets a name that no DNS has.
+
+An action is a permission of the API key, such as `createResource`. A lock is a password, a PIN or
+basic authentication. A state is a set of fields of `Wanted`, such as `{"block": True}`.
 """
 
 import secrets
@@ -144,6 +147,7 @@ def _distinct_failures(results: Sequence[Result]) -> list[Result]:
 
 
 def _domain(client: Client) -> BaseDomain:
+    """Return the first base domain by name that is verified and allows subdomains."""
     domains = [it for it in client.reader.domains() if it.verified and not it.exact]
     if not domains:
         raise invalid("the organisation has no verified base domain that allows subdomains")
@@ -151,11 +155,13 @@ def _domain(client: Client) -> BaseDomain:
 
 
 def _label(name: str, stack_id: str) -> str:
+    """Return the niceId of a test resource, which is also the subdomain of a test host."""
     # Without the hyphen at the end, no stack takes it for one of its hosts.
     return naming.prefix(name, stack_id).removesuffix("-").lower()
 
 
 def _host_below(domain: BaseDomain, label: str) -> Wanted:
+    """Return the host `label` below a base domain, without targets and without a login."""
     return Wanted(
         host=f"{label}.{domain.base}",
         nice_id=label,
@@ -167,6 +173,7 @@ def _host_below(domain: BaseDomain, label: str) -> Wanted:
 
 
 def _tried(feature: str, work: Callable[[], None]) -> Result:
+    """Run the test of one feature, and return whether it works, fails or could not be tried."""
     try:
         work()
     except _UntriedError as error:
@@ -191,7 +198,7 @@ def _differs(how: str) -> PangolinError:
 
 
 def _credentials(lock: str, _stamp: str) -> LockValue:
-    """Return a value that nobody ever learns."""
+    """Return a random value for a lock, which nobody ever learns."""
     if lock == "pincode":
         return LockValue(f"{secrets.randbelow(10**6):06}")
     return LockValue(secrets.token_urlsafe(), _NAME if lock == "basic_auth" else "")
@@ -215,7 +222,7 @@ class _TestResource(ABC):
         """Return the resources that this test, or one that was killed, has made."""
 
     def clear(self) -> None:
-        """Delete the resources of the test, and look that they are gone."""
+        """Delete the resources of the test, and verify that they are gone."""
         rows = self._rows()
         if not rows:
             return
@@ -240,6 +247,7 @@ class _TestResource(ABC):
         self._client.update(live, wanted)
 
     def _create(self) -> None:
+        """Create the resource and check it. Its id is noted even if the create fails half-way."""
         self.clear()  # what a killed run has left
         try:
             self._id = self._publish()
@@ -249,6 +257,8 @@ class _TestResource(ABC):
         self._check(self._wanted)
 
     def _try_members(self, name: str, part: str) -> Result:
+        """Try to grant access to one role or user and to revoke it; `part` is roles or users."""
+
         def work() -> None:
             ids: Sequence[object]
             if part == "roles":
@@ -265,6 +275,7 @@ class _TestResource(ABC):
         return _tried(name, lambda: self._go_through(*states))
 
     def _go_through(self, *states: Fields) -> None:
+        """Update the resource to each state in turn, and check that Pangolin reads it back so."""
         for fields in states:
             live = self._live(replace(self._wanted, **fields))
             # What an earlier feature has left must not fail this one.
@@ -280,6 +291,7 @@ class _TestResource(ABC):
                 self._check_list(wanted)
 
     def _live(self, wanted: Wanted) -> Live:
+        """Read the resource with the parts that `wanted` sets; raise if one cannot be read."""
         live = private.of_either_kind(self._reader, self._id, wanted)
         if live is None:
             raise PangolinError(f"someone has deleted {wanted.host}. Run the test again")
@@ -288,11 +300,15 @@ class _TestResource(ABC):
         return live
 
     def _check_list(self, wanted: Wanted) -> None:
-        """Read the login as a run does that has nothing to do."""
+        """Raise unless the list of resources shows the wanted `sso`.
+
+        A run that has nothing to change reads the login from that list.
+        """
         if [row.sso for row in self._rows() if row.id == self._id] != [wanted.sso]:
             raise _differs("its list of resources does not show that login")
 
     def _check(self, wanted: Wanted) -> None:
+        """Read the resource back, and raise if it differs from `wanted` or hides its users."""
         live = self._live(wanted)
         problems = [
             readback.unknown(live, wanted),
@@ -317,6 +333,7 @@ class _Host(_TestResource):
         super().__init__(client, replace(wanted, credentials=_credentials))
 
     def features(self) -> Iterator[Result]:
+        """Create the host, and yield the result of setting and unsetting each feature on it."""
         yield _tried("public host", self._begin)
         if not self._id:
             return
@@ -338,6 +355,7 @@ class _Host(_TestResource):
         yield from (self._try_option(option) for option in OPTIONS if option.self_test)
 
     def _try_option(self, option: Option) -> Result:
+        """Try to set an option of the resource to its example value, and to unset it again."""
         kind = option.type
         example = kind.python(kind.example)
         empty = kind.python()
@@ -355,6 +373,7 @@ class _Host(_TestResource):
         self._go_through({"response_headers": ("X-Pic: test",)}, {"response_headers": ()})
 
     def _rows(self) -> list[PublicResource]:
+        """Return the hosts of this test or a killed one: ours, with its label, without targets."""
         # A killed test may have chosen another base domain.
         label = self._wanted.nice_id
         rows = [it for it in self._reader.resources(label) if it.host.startswith(f"{label}.")]
@@ -388,6 +407,7 @@ class _Port(_TestResource):
         self._go_through(*_OFF_AND_ON)
 
     def _publish(self) -> ResourceId:
+        """Create a resource on a free port of `PORT_NUMBERS`, and return its id."""
         free = sorted(self._ports - {it.host for it in self._reader.resources()})
         if not free:
             raise _UntriedError(
@@ -405,6 +425,7 @@ class _Port(_TestResource):
             ) from error
 
     def _rows(self) -> list[PublicResource]:
+        """Return the ports without targets that have this test's niceId, or are killed creates."""
         # A create that was killed has no marker yet, so only its number tells that it is ours.
         return [
             it
@@ -432,6 +453,7 @@ class _Private(_TestResource):
         self._go_through(*_BLOCK_AND_LIFT, *_OFF_AND_ON)
 
     def _publish(self) -> ResourceId:
+        """Create a private resource on a newt site, with a backend that does not exist."""
         # Only a newt checks health, and only a newt serves a private resource.
         newts = [it.id for it in self._reader.sites() if it.checks]
         if not newts:
@@ -454,6 +476,7 @@ class _Private(_TestResource):
         private_writing.delete(self._reader, number)
 
     def _rows(self) -> list[PublicResource]:
+        """Return the private hosts that have this test's label and lead nowhere."""
         try:
             rows = private.resources(self._reader)
         except PangolinError as error:
@@ -467,7 +490,7 @@ class _Private(_TestResource):
 
 
 def _header_and_option_gaps(live: Live, wanted: Wanted) -> Iterator[str]:
-    """Yield what differs in how requests go on."""
+    """Yield a phrase for each list of headers and each option that does not read back as set."""
     pairs = {
         "headers": (wanted.headers, access.header_lines(live.fields.get("headers"))),
         parse.RESPONSE_HEADERS: (

@@ -9,6 +9,10 @@ Pangolin asks for a login, by `sso`, by a whitelist of emails or at a lock, and 
 with any of them. So one that replaces another is switched on before the other is switched off.
 Where locks change and no login stays, the host is blocked meanwhile. Rules come before the login:
 `ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
+
+A target is a backend. A lock is a password, a PIN or basic authentication. Members are roles and
+users. An update is a request that changes fields of the resource itself. The dialect says which
+fields this Pangolin has.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -65,7 +69,8 @@ class Steps:
     Attributes:
         wait_for_health: Whether the new targets must be healthy before `old` is sent.
         closes: Whether `tighten` changes who may pass; `loosen` always does.
-        is_blocked: Whether the proxy must have the block before `loosen` is sent.
+        is_blocked: Whether the host is blocked while its login changes. The proxy must have that
+            block before `loosen` is sent.
         reopen: Lifts that block, once all else is in force.
         provider: Sets the identity provider, alone and last. If the provider has been deleted,
             Pangolin drops the whole request, also a login or a block in it.
@@ -102,9 +107,10 @@ def problems(wanted: Wanted) -> tuple[str, ...]:
 
 
 def of_port(wanted: Wanted) -> Wanted:
-    """Return what a port can have of a resource. It has no block, so it is disabled for one.
+    """Return a port's resource without the fields that only HTTP hosts have.
 
-    With a sticky session for TCP, Traefik would refuse the routes of all resources.
+    A port has no block, so a blocked port is disabled. Its options are dropped too, because
+    with a sticky session for TCP, Traefik would refuse the routes of all resources.
     """
     bare = tuple(Backend(it.ip, it.port, site=it.site, enabled=it.enabled) for it in wanted.targets)
     is_enabled = wanted.enabled and not wanted.block
@@ -120,6 +126,7 @@ def of_port(wanted: Wanted) -> Wanted:
 
 
 def _target_problems(target: Backend) -> Iterator[str]:
+    """Yield each reason why Pangolin would not serve a backend as it is meant."""
     where = f"target {target.ip}:{target.port}"
     for name, value in (("path", target.path), ("rewrite path", target.rewrite)):
         if value and "`" in value:
@@ -196,7 +203,10 @@ def leaves_a_backend(live: Live, wanted: Wanted) -> bool:
 
 
 def protection(live: Live, wanted: Wanted) -> Raw:
-    """Return the fields by which a block or a first login arrives, whatever else fails."""
+    """Return the fields that block, disable or first protect a host, if it still lacks them.
+
+    After an update has failed, they are sent alone, so that no other field can make them fail.
+    """
     fields: dict[str, object] = {}
     if wanted.block and not live.flag(BLOCK):
         fields[BLOCK] = True
@@ -209,6 +219,7 @@ def protection(live: Live, wanted: Wanted) -> Raw:
 
 
 def _new_targets(change: targets.TargetChanges) -> Iterator[WriteStep]:
+    """Yield the requests that create targets, and then those that update targets."""
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
     for target_id, body in change.updates:
@@ -216,6 +227,7 @@ def _new_targets(change: targets.TargetChanges) -> Iterator[WriteStep]:
 
 
 def _update_steps(fields: Raw) -> list[WriteStep]:
+    """Return a list with the request that sets fields of the resource; empty for no fields."""
     return [WriteStep("POST", "", "updateResource", fields)] if fields else []
 
 
@@ -224,7 +236,9 @@ def _update_bodies(steps: Iterable[WriteStep]) -> list[Raw]:
 
 
 def _merged(steps: list[WriteStep]) -> list[WriteStep]:
-    """Make one update of all those that nothing has to come between: there is no route yet.
+    """Return the steps with all updates merged into one, for a resource that has no targets.
+
+    Such a resource is not public, so the order of tightening and loosening does not matter.
 
     The whitelist must be on while its emails are set, so the update comes early, unless it ends the
     whitelist. The rules that go come before it, because `applyRules` would wake them.
@@ -253,7 +267,10 @@ def _with_neutral(
 
 
 def _with_fields(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
-    """Add fields to the first update, or begin with one."""
+    """Return the steps with fields added to the first update, or to a new one at the front.
+
+    A field that the update already has keeps its value.
+    """
     for at, step in enumerate(steps):
         if step.action == "updateResource":
             body = {**fields, **(step.body or {})}
@@ -262,6 +279,7 @@ def _with_fields(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
 
 
 def _neutral_fields(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
+    """Return the changed fields that do not decide who passes, such as name, host and headers."""
     fields: dict[str, object] = {"niceId": wanted.nice_id, "name": wanted.host}
     if wanted.ssl is not None:
         fields["ssl"] = wanted.ssl
@@ -299,10 +317,12 @@ def _provider_steps(live: Live, wanted: Wanted) -> list[WriteStep]:
 
 
 def _is_suspended(live: Live) -> bool:
+    """Say whether pic itself has disabled the host after a failed change, as its name shows."""
     return live.flag(ENABLED) is False and live.fields.get("name") == naming.suspended(live.host)
 
 
 def _changed(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
+    """Return those of `fields` whose values differ from the live ones."""
     # An empty text and null are the same for Pangolin.
     return {
         name: value
@@ -312,6 +332,7 @@ def _changed(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
 
 
 def _refuse_unknown_fields(body: Raw, fields: frozenset[str], what: str) -> None:
+    """Raise if a body has a field that is not among the `fields` that this Pangolin has."""
     unknown = sorted(body.keys() - fields)
     if unknown:
         raise invalid(
@@ -321,7 +342,11 @@ def _refuse_unknown_fields(body: Raw, fields: frozenset[str], what: str) -> None
 
 
 def _is_on(live: Live, switch: str, wanted: object) -> bool:
-    """Return a switch. An unknown one counts as the opposite of what is wanted, so it is sent."""
+    """Say whether a switch of the live resource is on.
+
+    An unknown switch counts as the opposite of what is wanted, so that it is sent. If `wanted` is
+    None, pic does not set the switch, and an unknown one counts as off.
+    """
     known = live.flag(switch)
     if known is not None:
         return known
@@ -329,6 +354,7 @@ def _is_on(live: Live, switch: str, wanted: object) -> bool:
 
 
 def _login_switches(*, sso: bool, whitelist: bool) -> set[str]:
+    """Return the names of those of the two login switches that are on."""
     switches: set[str] = set()
     if sso:
         switches.add(SSO)
@@ -338,19 +364,22 @@ def _login_switches(*, sso: bool, whitelist: bool) -> set[str]:
 
 
 def _switch_fields(start: set[str], end: set[str]) -> dict[str, object]:
+    """Return the fields that change the login switches that are on from `start` to `end`."""
     return {name: name in end for name in (SSO, WHITELIST) if (name in start) != (name in end)}
 
 
 class _AccessChange:
     """Decides which part of a change of access comes before the targets change, and which after.
 
-    Between the two, only those pass who pass before and after.
+    Between the two, only those pass who pass before and after. `_logins_before`, `_logins_between`
+    and `_logins_after` name the login switches that are on in each of the three phases.
 
     Attributes:
-        needs_block: Whether only a block can see to that, or a killed run has left one for it.
+        needs_block: Whether only a temporary block can ensure that, or a killed run has left one.
     """
 
     def __init__(self, live: Live, wanted: Wanted, *, moves: bool) -> None:
+        """Decide the phases; `moves` says whether any target is created, updated or deleted."""
         self._live = live
         self._wanted = wanted
         self._is_ruled = _is_on(live, RULED, wanted.rules)
@@ -397,7 +426,7 @@ class _AccessChange:
         )
 
     def tighten(self) -> list[WriteStep]:
-        """Return what lets fewer visitors pass."""
+        """Return the requests that are sent before the targets change, and admit fewer visitors."""
         fields = _switch_fields(self._logins_before, self._logins_between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
             fields |= _changed(self._live, {"blockAccess": True})
@@ -414,7 +443,7 @@ class _AccessChange:
         ]
 
     def loosen(self) -> list[WriteStep]:
-        """Return what lets more visitors pass."""
+        """Return the requests that are sent after the targets change, and admit more visitors."""
         whitelist_fields = self._late_whitelist()
         fields = _switch_fields(self._logins_between | whitelist_fields.keys(), self._logins_after)
         was_blocked = self._live.flag(BLOCK) is not False or self._has_old_emails()
@@ -451,6 +480,7 @@ class _AccessChange:
         return fields
 
     def _late_locks(self) -> list[WriteStep]:
+        """Return the requests for the changes of locks that `tighten` has not made."""
         coming = self._locks.coming - self._early_locks.coming
         # To set a lock replaces its old value, so a lock that comes needs no removal.
         going = self._locks.going - self._early_locks.going - self._locks.coming
@@ -468,6 +498,11 @@ class _AccessChange:
         return begins and bool(self._live.emails - allowed)
 
     def _emails_between(self) -> frozenset[str]:
+        """Return the emails that Pangolin stores after `tighten`, while the targets change.
+
+        A whitelist that stays on keeps only the emails that are still wanted. One that is the
+        host's first login gets the wanted emails at once. Otherwise the stored emails stay.
+        """
         live = self._live.emails
         if WHITELIST not in self._logins_between or not self._logins_after:
             return live
@@ -490,10 +525,11 @@ class _AccessChange:
     # Roles and users
 
     def _member_steps(self, *, before: bool) -> list[WriteStep]:
+        """Return the requests for roles and users: removals if `before`, else additions."""
         roles = _members_to_send(self._live.roles, self._wanted.roles, before=before)
         users = _members_to_send(self._live.users, self._wanted.users, before=before)
         if self._live.hides_users:
-            # Whom pic cannot see, it cannot take away in any other way.
+            # Only the whole wanted list, sent early, removes users whom pic cannot see.
             users = self._wanted.users if before else None
         steps = []
         if roles is not None:
@@ -515,6 +551,7 @@ class _AccessChange:
         return any(rule.action != "ACCEPT" for rule in self._wanted.rules or ())
 
     def _rules_closing(self) -> list[WriteStep]:
+        """Return the requests that create and delete rules before the targets change."""
         steps: list[WriteStep] = []
         for batch in self._rules.closing:
             steps += [_create_rule_step(rule) for rule in batch.new]
@@ -531,6 +568,11 @@ class _AccessChange:
 
 
 def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
+    """Return the requests that set the `coming` locks, and then remove the `going` ones.
+
+    A step that sets a lock has no body. The secret value is added only when it is sent.
+    """
+
     def step(name: str, body: Raw | None) -> WriteStep:
         return WriteStep(
             method="POST",
@@ -547,6 +589,7 @@ def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
 
 
 def _email_steps(start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
+    """Return the request that changes the whitelist from `start` to `end`; none if equal."""
     if start == end:
         return []
     return [WriteStep("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
@@ -559,6 +602,11 @@ def _delete_rule_step(rule_id: int) -> WriteStep:
 def _members_to_send(
     live: frozenset[Member], wanted: frozenset[Member] | None, *, before: bool
 ) -> frozenset[Member] | None:
+    """Return the list of roles or users to send in one phase; None if no request is needed.
+
+    Before the targets change, the list has only the members who stay. Afterwards it is the wanted
+    one. So from {a, b} to {b, c}, pic sends {b}, and later {b, c}.
+    """
     if wanted is None:
         return None
     staying = live & wanted

@@ -2,6 +2,9 @@
 
 Every update of a target restarts its connection, and a field that is not sent may be reset. So pic
 sends a target only if something differs, and then the whole of it, with what others have set.
+
+The pool is the set of targets to which the proxy sends requests. Fields that begin with `hc` belong
+to a target's health check, which newt, the tunnel client, runs.
 """
 
 from collections.abc import Iterable, Sequence
@@ -85,7 +88,7 @@ def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
     """Say whether a live target runs the wanted check, so that pic need not write it.
 
     A check has parts that a plan cannot say, such as its host name, and writing it resets them.
-    That matters most for a held host, which is planned as it is read.
+    That matters most for a host whose change awaits approval, which is planned as it is read.
     """
     if wanted is None or not wanted.is_met_by(backend_of(fields).health):
         return False
@@ -107,6 +110,7 @@ def _can_update_in_place(fields: Raw, body: Raw) -> bool:
 
 
 def _key(fields: Raw) -> tuple[object, ...]:
+    """Return what identifies a target: its site, address, method and path."""
     return tuple(_value(fields, name) for name in _KEY)
 
 
@@ -186,6 +190,7 @@ def vital_parts(fields: Raw) -> list[str]:
 
 
 def _health_fields(target: Backend, health: HealthCheck) -> Raw:
+    """Return the fields of a request that set the health check of a target, or switch it off."""
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
@@ -209,14 +214,18 @@ def _health_fields(target: Backend, health: HealthCheck) -> Raw:
 
 
 def _check_mode(method: object, *, on_own_port: bool) -> str:
+    """Return `http` if a check can ask a backend for a path, and `tcp` if it can only connect.
+
+    `on_own_port` says whether the check uses the port that serves the backend's requests.
+    """
     # newt asks by HTTP/1.1, which a backend of h2c need not speak.
     return "tcp" if method == "h2c" and on_own_port else "http"
 
 
 def _is_tcp_check(fields: Raw) -> bool:
-    """Say whether a live check is one that asks for TCP.
+    """Say whether a live check was asked for as a TCP check.
 
-    One that asks a backend of h2c for a path only connects too, but it keeps its path.
+    An HTTP check of an h2c backend is stored with the mode `tcp` too, but it keeps its path.
     """
     mode = _check_mode(fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port"))
     return fields.get("hcMode") == "tcp" and not (mode == "tcp" and fields.get("hcPath"))

@@ -6,6 +6,10 @@ Where the only login is replaced, `tighten` blocks the host, and a last request 
 
 The proxy learns of access and of routes independently, each within some seconds. So where both
 change, each waits until the one before it has arrived. Hosts wait at the same time.
+
+To tighten is to admit fewer visitors, and to loosen is to admit more. A target is a backend, and a
+resource without targets is not public. A lock is a password, a PIN or basic authentication. A
+shared policy is a set of access settings in Pangolin that several resources use.
 """
 
 import contextlib
@@ -132,7 +136,11 @@ class ResourceUpdate:
         return lag.Lag(access=self._access_pause, routes=self._route_pause)
 
     def _settle_temporary_block(self) -> str:
-        """Lift the block if a new value of a lock was plainly refused, and say how it is."""
+        """After a failure, lift pic's temporary block if that is safe, and say what the host has.
+
+        It is safe only if the change just gives locks new values, Pangolin has refused the first of
+        them, and the old locks are all still there. The result is a sentence for the error.
+        """
         original = self._original
         wanted = self._wanted
         # A host that loses any other way in must not be opened with it again.
@@ -151,6 +159,7 @@ class ResourceUpdate:
         return "The host stays blocked until a run has changed its login"
 
     def _send_with_retries(self) -> None:
+        """Plan and send the requests. After a temporary failure, read again and plan anew."""
         attempt = 0
         while True:
             try:
@@ -171,6 +180,7 @@ class ResourceUpdate:
         )
 
     def _plan(self) -> Steps:
+        """Return the requests to send; raise if the live access is unknown or not pic's to set."""
         live = self._live
         wanted = self._wanted
         # Without a target nothing is public, so every unknown switch can just be sent.
@@ -201,6 +211,7 @@ class ResourceUpdate:
         )
 
     def _send(self, change: Steps) -> None:
+        """Send all requests in their safe order, with the pauses and the read-backs in between."""
         is_public = bool(self._live.targets)
         moves = bool(change.new or change.old)
         if change.closes:
@@ -243,6 +254,7 @@ class ResourceUpdate:
         self._send_steps(change.old)
 
     def _loosen(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
+        """Send requests that admit more visitors, once the proxy has the new targets; read back."""
         if part:
             self._pause(self._route_pause)
             self._route_pause = 0.0
@@ -257,6 +269,7 @@ class ResourceUpdate:
             self._sleep(seconds)
 
     def _send_steps(self, part: Sequence[WriteStep]) -> None:
+        """Send requests in their order. A delete of something that is already gone succeeds."""
         for step in part:
             if step.action == "updateResource":
                 self._send_update(step.body or {})
@@ -274,6 +287,7 @@ class ResourceUpdate:
                     raise
 
     def _send_lock(self, step: WriteStep) -> None:
+        """Set or remove a lock. No error quotes Pangolin's answer, which may echo the secret."""
         name = step.lock
         path = f"{self._reader.path(self._live.id)}{step.path}"
         body = step.body or locks.body(name, self._credentials[name])
@@ -289,6 +303,10 @@ class ResourceUpdate:
             self._wanted = replace(self._wanted, renewed=self._wanted.renewed - {name})
 
     def _send_update(self, fields: Raw) -> None:
+        """Set fields of the resource.
+
+        Before 1.25, the request has to repeat the id of a shared policy: see `_KEEPS_POLICY`.
+        """
         if BLOCK in fields:
             self._has_sent_block_field = True
         path = self._reader.path(self._live.id)
@@ -319,7 +337,11 @@ class ResourceUpdate:
         self._is_unconfirmed = self._is_new = False
 
     def _in_force(self, wanted: Wanted) -> Live:
-        """Read the list, which has the login of the proxy, and what else has been asked for."""
+        """Read the access that the proxy will use, as far as `wanted` sets it.
+
+        The list of resources has the proxy's login. The resource itself is read only if the list
+        does not tell enough, as for a block or for rules.
+        """
         resource_id = self._live.id
         rows = self._listed_rows()
         if self._is_new and any(row.id < resource_id for row in rows):
@@ -336,7 +358,10 @@ class ResourceUpdate:
         return self._reader.with_access(live, wanted)
 
     def _listed_rows(self) -> Sequence[PublicResource]:
-        """Return what the list has at the host. One that was renamed gets its host back late."""
+        """Return the listed resources that have the wanted host.
+
+        If the resource has another host and is not yet among them, return those of that other host.
+        """
         rows = self._reader.at(self._wanted.host)
         found = self._live
         is_elsewhere = found.host not in ("", self._wanted.host)
@@ -345,6 +370,7 @@ class ResourceUpdate:
         return rows
 
     def _not_in_force(self, gaps: Sequence[readback.Mismatch]) -> NotInForceError:
+        """Return the error for a failed read-back, after switching off a host that is too open."""
         if not self._live.targets:
             fate = "It is not published"
         elif any(gap.opens for gap in gaps):
@@ -379,7 +405,10 @@ class ResourceUpdate:
         )
 
     def _protect(self, failure: PangolinError) -> str:
-        """Send the block and the login by themselves, and say how that went; empty for none."""
+        """After a failure, send the block or the first login alone, in case another field failed.
+
+        Returns a sentence for the error that says how that went; empty if there is nothing to say.
+        """
         fields = steps.protection(self._live, self._wanted)
         if not fields:
             return self._missing_lock_warning()
@@ -400,7 +429,7 @@ class ResourceUpdate:
         return f"Its {what} is not in force. {self._switch_off()}"
 
     def _missing_lock_warning(self) -> str:
-        """Say that a host has not got its first login, if that is a lock; else nothing."""
+        """Return a warning if a lock was to be the host's first login, and it still has none."""
         live = self._live
         wanted = self._wanted
         if (
@@ -435,5 +464,5 @@ class ResourceUpdate:
 
 
 def _cache_seconds(tighten: Sequence[WriteStep]) -> float:
-    """Return for how long the proxy may go on letting pass whom these requests keep out."""
+    """Return for how long the proxy's caches may admit visitors whom these requests shut out."""
     return lag.MEMBERS if any(step.path in _MEMBER_PATHS for step in tighten) else lag.ACCESS
