@@ -83,7 +83,9 @@ def of(raw: RawSnapshot) -> Needs:
     annotations = _annotations(raw)
     remembered, is_damaged = _remembered_parts(raw)
     used = remembered | _annotated_parts(annotations)
-    may_be_private = any(it.get(_VISIBILITY, "public") != "public" for it in annotations)
+    may_be_private = any(
+        _may_be_private(text(it[_VISIBILITY])) for it in annotations if _VISIBILITY in it
+    )
     # Many sources have the same rules, and each text is parsed only once.
     rule_lists = {text(it[_RULES]) for it in annotations if _RULES in it}
     return Needs(
@@ -120,6 +122,14 @@ def _annotated_parts(annotations: Sequence[Raw]) -> frozenset[str]:
     """Return the lists and locks of `Access` whose annotation some source has, with any value."""
     keys = {key for of_source in annotations for key in of_source}
     return frozenset(field for field, name in _ANNOTATIONS.items() if PREFIX + name in keys)
+
+
+def _may_be_private(visibility: str) -> bool:
+    """Say whether an annotation `visibility` asks for a private host, or cannot be parsed."""
+    try:
+        return access_values.is_private(visibility.strip())
+    except access_values.UnusableError:
+        return True
 
 
 def _may_have_newer_kind(rule_list: str) -> bool:

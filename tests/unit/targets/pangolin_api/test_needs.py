@@ -91,3 +91,13 @@ def test_roles_that_an_unconfirmed_write_removes_need_the_members() -> None:
     record = failures.config_map("failed", STACK, {}, Writes({HOST: Access(roles=())}))
 
     assert needs.of(RawSnapshot({CONFIG_MAP: [record]})) == Needs(members=True)
+
+
+@pytest.mark.parametrize(
+    ("value", "is_listed"),
+    [("public", False), (" Public ", False), ("private", True), ("hidden", True), (None, True)],
+)
+def test_private_resources_are_listed_unless_the_visibility_is_public(value, is_listed) -> None:
+    ingress = {"metadata": {"annotations": {f"{PREFIX}visibility": value}}}
+
+    assert needs.of(RawSnapshot({INGRESS: [ingress]})).private is is_listed
