@@ -102,6 +102,8 @@ def services_at(addresses: Iterable[str]) -> list[ServiceBackend]:
         match address.split("."):
             case [service, namespace, "svc", *_]:
                 services.append(ServiceBackend(service, port=None, namespace=namespace))
+            case _:
+                continue
     return services
 
 

@@ -275,7 +275,7 @@ class Published:
         resources: All that have a host, ours or not.
         readings: What was read of single resources, by their id.
         members: Who can be named; None if no Ingress names anyone, so that it was not read.
-        word: What this version of Pangolin calls a resource in the URL paths of its API.
+        resource_word: What this version of Pangolin calls a resource in the URL paths of its API.
         deep_read: When a deployment last read all of ours on their own; empty if unknown.
         due: Whether it is time to read all of ours on their own.
         private_asked: Whether pic has asked for the list of private resources too.
@@ -298,7 +298,7 @@ class Published:
     resources: tuple[PublicResource, ...] = ()
     readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
     members: Members | None = None
-    word: str = ""
+    resource_word: str = ""
     deep_read: str = ""
     due: bool = False
     private_asked: bool = False
@@ -342,7 +342,7 @@ class Known:
     """What pic remembers of an organisation.
 
     Attributes:
-        url: The Integration API, as in `Published`, like `org` and `word`.
+        url: The Integration API, as in `Published`, like `org` and `resource_word`.
         stack_id: `pic:stackId` of the stack that remembers it.
         read: When pic last read all of its resources on their own, in RFC 3339.
     """
@@ -350,5 +350,5 @@ class Known:
     url: str
     org: str
     stack_id: str
-    word: str
+    resource_word: str
     read: str

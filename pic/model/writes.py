@@ -62,7 +62,7 @@ def hash_marking_unconfirmed(ended: Access) -> str:
     """Return a `spec_hash` by which a host's entry itself says that its write is unconfirmed.
 
     pic uses it if it cannot store the record of writes. `ended` has the parts of the access that
-    the write is to remove. They follow the prefix as JSON, and `ended_by` reads them back.
+    the write is to remove. They follow the prefix as JSON, and `access_to_clear` reads them back.
     """
     parts = access.as_json(ended)
     if not parts:
@@ -70,7 +70,7 @@ def hash_marking_unconfirmed(ended: Access) -> str:
     return _UNCONFIRMED_PREFIX + json.dumps(parts, separators=(",", ":"))
 
 
-def ended_by(form: str) -> Access | None:
+def access_to_clear(form: str) -> Access | None:
     """Return the access that an unconfirmed write was to remove, from an entry's `spec_hash`.
 
     `form` is that `spec_hash`. The result is None unless `hash_marking_unconfirmed` made it. If its

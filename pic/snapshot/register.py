@@ -34,7 +34,13 @@ from pic.snapshot.strict import list_field, map_field
 T = TypeVar("T")
 KNOWN = "_organisation"
 # The keys of what the register says of an organisation, each with its attribute of `Known`.
-_OF_KNOWN = {"url": "url", "org": "org", "stack": "stack_id", "word": "word", "read": "read"}
+_OF_KNOWN = {
+    "url": "url",
+    "org": "org",
+    "stack": "stack_id",
+    "word": "resource_word",
+    "read": "read",
+}
 _FAMILIES = tuple(map(str, Family))
 
 

@@ -66,9 +66,9 @@ class Approvals:
         """Say whether a change is a move that the user has approved with its offered digest.
 
         That digest does not cover a password, PIN or basic authentication from another namespace's
-        Secret (`foreign_locks`). Such a change also has the verdict `MOVED`, but its own digest.
+        Secret. Such a change also has the verdict `MOVED`, but its own digest.
         """
-        is_move = change.verdict is Verdict.MOVED and not change.foreign_locks
+        is_move = change.verdict is Verdict.MOVED and not change.locks_from_other_namespace
         return is_move and change.subject.id in self._approved_moves
 
     def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:

@@ -187,9 +187,9 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
         return Hold(None)
     # If any held change is about more than access, the host's move cannot go ahead.
     if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):
-        # `foreign_locks` would come from the Secret of another namespace. The planned access
-        # contains them, so none of it is deployed.
-        if any(it.foreign_locks for it in changes):
+        # If a lock would come from the Secret of another namespace, the planned access contains
+        # it. So none of that access is deployed.
+        if any(it.locks_from_other_namespace for it in changes):
             return as_it_is(host)
         return _hold_move(resource, host)
     return _hold_in_part(resource, host, changes)
@@ -202,14 +202,14 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
     backends or the protection of a live resource and there is none, nothing is declared.
     """
     # These locks would come from the Secret of another namespace.
-    foreign_locks = [lock for it in changes for lock in it.foreign_locks]
+    locks_from_other_namespace = [lock for it in changes for lock in it.locks_from_other_namespace]
     held_parts = frozenset(part for it in changes for part in it.parts)
     wanted = effective_access.after(resource, host.current)
-    if foreign_locks:
+    if locks_from_other_namespace:
         # The guard judged the access with these locks in place. Without them, any other part could
         # let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
-        wanted = _without_locks(resource, host, foreign_locks)
+        wanted = _without_locks(resource, host, locks_from_other_namespace)
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
     # `tokens` name the routes or filters at a proxy, such as Traefik, that a change is about.
     has_change_at_proxy = any(it.tokens for it in changes)
@@ -220,7 +220,9 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
     # The held parts stay as they were approved, and all others follow the plan.
     allowed = wanted.taking(host.approved, held_parts)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
-    if host.current is None and (foreign_locks or any(it.ignores_limit for it in changes)):
+    if host.current is None and (
+        locks_from_other_namespace or any(it.ignores_limit for it in changes)
+    ):
         # A new resource would get a copy of the protection that others had set. pic would count the
         # copy as its own, and the settings may let pic remove that without an approval.
         return Hold(None, Withheld(resource, allowed))

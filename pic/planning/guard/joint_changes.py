@@ -36,9 +36,13 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     others = [it for it in held if it is not change]
     if not others or not isinstance(host, HostSubject) or change.verdict in REMOVALS:
         return True
-    # A new tunnel, or a password from another namespace's Secret (`foreign_locks`), also has the
-    # verdict `MOVED`. This case is only for the move of the host itself.
-    if change.verdict is Verdict.MOVED and host.planned_move() and not change.foreign_locks:
+    # A new tunnel, or a password from another namespace's Secret, also has the verdict `MOVED`.
+    # This case is only for the move of the host itself.
+    if (
+        change.verdict is Verdict.MOVED
+        and host.planned_move()
+        and not change.locks_from_other_namespace
+    ):
         return can_move(others)
     outcome_if_approved = hold(others)
     resource = outcome_if_approved.remembered

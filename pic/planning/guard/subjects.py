@@ -385,8 +385,8 @@ class GuardedChange:
         parts: The parts of the host's access that must not widen while the change is held.
         ends_login_or_block: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
-        foreign_locks: The locks that would come from the Secret of another namespace. Such a change
-            has the verdict `MOVED`, although the host itself does not move by it.
+        locks_from_other_namespace: The locks that would come from the Secret of another namespace.
+            Such a change has the verdict `MOVED`, although the host itself does not move by it.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change at a proxy, such as Traefik, the short names of the routes or filters
             that it is about. The register stores them once the change is approved.
@@ -412,7 +412,7 @@ class GuardedChange:
     parts: frozenset[Part] = frozenset()
     ends_login_or_block: bool = False
     ignores_limit: bool = False
-    foreign_locks: frozenset[Part] = frozenset()
+    locks_from_other_namespace: frozenset[Part] = frozenset()
     passes_in_time: bool = False
     tokens: tuple[str, ...] = ()
     cause: str = ""
@@ -431,7 +431,9 @@ class GuardedChange:
         That is so for a lock from another namespace's Secret, and for a widening in Pangolin. A
         change with `tokens` is at a proxy, and does not count.
         """
-        return bool(self.foreign_locks) or (self.verdict is Verdict.WEAKENED and not self.tokens)
+        return bool(self.locks_from_other_namespace) or (
+            self.verdict is Verdict.WEAKENED and not self.tokens
+        )
 
     @property
     def legacy_difference(self) -> Difference:

@@ -9,8 +9,8 @@ the settings. If a run exceeds a limit, all its changes of that kind need an app
 - A subject is *given up* if its owner no longer asks for it, and only another namespace does.
 - A *closed* host is blocked in place of being deleted.
 - A *widening* is a change of access that may let in someone new. Its verdict is `WEAKENED`.
-- A *lock* is a password, a PIN or basic authentication. A change with `foreign_locks` would take a
-  lock from a Secret of another namespace. It has the verdict `MOVED`, but moves no host.
+- A *lock* is a password, a PIN or basic authentication. A change that would take a lock from a
+  Secret of another namespace has the verdict `MOVED`, but moves no host.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -225,7 +225,9 @@ class Verdicts:
             return []
         # These hosts themselves move, unlike those with only a new tunnel or a foreign lock.
         moving = ids_of(
-            it for it in self._moves if it.subject.planned_move() and not it.foreign_locks
+            it
+            for it in self._moves
+            if it.subject.planned_move() and not it.locks_from_other_namespace
         )
         changes = list(widened_hosts.changes(self._request, hosts, moving, self._desired))
         if not changes:
@@ -282,9 +284,9 @@ class Verdicts:
         For DNS records, it yields a change for each record that would get another address.
         """
         # Skip a subject that moves to another namespace, since that approval covers its backends. A
-        # change with `foreign_locks` is only about the Secret of a password, PIN or basic
-        # authentication, so its approval covers no backend.
-        moving = ids_of(it for it in self._moves if not it.foreign_locks)
+        # change with `locks_from_other_namespace` is only about the Secret of a password, PIN or
+        # basic authentication, so its approval covers no backend.
+        moving = ids_of(it for it in self._moves if not it.locks_from_other_namespace)
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
             # A hold keeps the old backend, which a port that its owner has closed must lose.
@@ -396,7 +398,7 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
         subject=host,
         difference=difference,
         reason=reason,
-        foreign_locks=frozenset(secrets),
+        locks_from_other_namespace=frozenset(secrets),
     )
 
 

@@ -43,7 +43,7 @@ from pic.model.register import (
     timestamp,
 )
 from pic.model.widening import needing_approval, restrict, widenings
-from pic.model.writes import NO_WRITES, Writes, ended_by
+from pic.model.writes import NO_WRITES, Writes, access_to_clear
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (
     Entry,
@@ -283,7 +283,7 @@ class Memory:
         `spec_hash` instead. None means that the entry has no such note.
         """
         entry = self.register.hosts.get(host)
-        return ended_by(entry.spec_hash) if entry else None
+        return access_to_clear(entry.spec_hash) if entry else None
 
     @property
     def other_stack_id(self) -> str:

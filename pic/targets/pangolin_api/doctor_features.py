@@ -47,7 +47,7 @@ def sources(context: DoctorContext, settings: Settings) -> RawSnapshot:
     try:
         access = listing.resolve(settings, context.environment)
         transport = listing.connect_to(access, Timeouts(read=context.seconds, retries=0))
-        return needs.asking(listing.read_snapshot(transport, settings), settings)
+        return needs.relevant_objects(listing.read_snapshot(transport, settings), settings)
     except ClusterError:
         return RawSnapshot()
 

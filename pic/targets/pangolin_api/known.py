@@ -40,6 +40,6 @@ def after(
         url=settings.pangolin_url,
         org=settings.pangolin_org,
         stack_id=settings.stack_id,
-        word=published.word,
+        resource_word=published.resource_word,
         read=last_deep_read,
     )

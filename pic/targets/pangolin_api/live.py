@@ -29,7 +29,7 @@ from pic.targets.pangolin_api import owners, specs
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.declaration import marker
 from pic.targets.pangolin_api.host import PangolinHost
-from pic.targets.pangolin_api.rules import is_usual
+from pic.targets.pangolin_api.rules import can_be_taken_over
 
 # How the niceId of a resource begins that a stack of pic made.
 MARK = "pic-"
@@ -115,7 +115,9 @@ def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Re
     return tuple(by_host[host] for host in sorted(by_host))
 
 
-def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[str, LiveResource]:
+def still_with_operator(
+    snapshot: Snapshot, memory: Memory, settings: Settings
+) -> Mapping[str, LiveResource]:
     """Return this stack's PangolinResources whose hosts an operator still publishes, by host.
 
     pic must not publish such a host a second time, unless the stack migrates from the operator.
@@ -295,7 +297,7 @@ class _Conversion:
         """
         is_marked = row.nice_id.startswith(MARK)
         is_ours = any(live.host == row.host for live in self.snapshot.operated)
-        return self.markers.migrates and is_ours and not is_marked and is_usual(row)
+        return self.markers.migrates and is_ours and not is_marked and can_be_taken_over(row)
 
     def _is_unfinished(self, row: PublicResource) -> bool:
         """Say whether a killed run of this stack has created a resource, but not set its marker."""

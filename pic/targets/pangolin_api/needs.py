@@ -64,7 +64,7 @@ class Needs:
 NOTHING = Needs()
 
 
-def asking(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
+def relevant_objects(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
     """Return the snapshot with only those objects that can ask this stack for a feature.
 
     pic reads some kinds, or some namespaces, only to judge what a proxy serves. In a stack of

@@ -1,6 +1,6 @@
 """Reads what an organisation of Pangolin has, as far as its lists show it.
 
-`word` is what this Pangolin calls a resource in the paths of its API: `resource` or
+`resource_word` is what this Pangolin calls a resource in the paths of its API: `resource` or
 `public-resource`. If it is empty, pic looks it up in Pangolin's description of the API.
 """
 
@@ -32,7 +32,7 @@ def connect(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None,
-    word: str = "",
+    resource_word: str = "",
 ) -> Reader:
     """Return a reader of the organisation of a stack. The arguments are those of `read`.
 
@@ -44,7 +44,7 @@ def connect(
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.
         waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
-    remembered_dialect = Dialect(word) if word else None
+    remembered_dialect = Dialect(resource_word) if resource_word else None
     return client.connect(server, environment, waits, remembered_dialect).reader
 
 
@@ -52,7 +52,7 @@ def read(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None = None,
-    word: str = "",
+    resource_word: str = "",
     *,
     needs: Needs = NOTHING,
 ) -> Published:
@@ -64,14 +64,15 @@ def read(
         settings: Say where Pangolin is.
         environment: Holds the key.
         timeouts: How long to wait. None waits as long as a deployment may.
-        word: What this Pangolin calls a resource, if pic remembers it. That saves a request.
+        resource_word: What this Pangolin calls a resource, if pic remembers it. That saves a
+            request.
         needs: What else to read, by two requests for the members, up to three for the identity
             providers, and one for each other need.
 
     Raises:
         PangolinError: It cannot be read completely.
     """
-    reader, rows = _resources(settings, environment, timeouts, word)
+    reader, rows = _resources(settings, environment, timeouts, resource_word)
     sites = reader.sites()
     domains = reader.domains()
     refuse_nothing(settings, rows or sites or domains)
@@ -81,7 +82,7 @@ def read(
         sites=sites,
         domains=domains,
         resources=tuple(row for row in rows if row.host),
-        word=reader.dialect.word,
+        resource_word=reader.dialect.resource_word,
     )
     return with_needs(reader, published, needs)
 
@@ -102,8 +103,8 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
             # Only the hosts that name a provider have to wait.
             published = replace(published, providers={}, providers_unread=str(error))
     if needs.response_headers or needs.rule_kinds:
-        # The dialect says what this Pangolin can do. One that pic remembers has only `word`, and
-        # no fields in `update`, so pic then reads the description of the API.
+        # The dialect says what this Pangolin can do. One that pic remembers has only
+        # `resource_word`, and no fields in `update`, so pic then reads the description of the API.
         described = reader.dialect if reader.dialect.update else dialect(reader.connection)
         missing = frozenset(
             kind.name
@@ -140,13 +141,16 @@ def _private(reader: Reader) -> tuple[PublicResource, ...]:
 
 
 def _resources(
-    settings: Settings, environment: Mapping[str, str], timeouts: ReadTimeouts | None, word: str
+    settings: Settings,
+    environment: Mapping[str, str],
+    timeouts: ReadTimeouts | None,
+    resource_word: str,
 ) -> tuple[Reader, Sequence[PublicResource]]:
-    """Return a new reader and the public resources. A remembered `word` is tried first."""
-    if word:
+    """Return a new reader and the public resources. A remembered `resource_word` is tried first."""
+    if resource_word:
         # An update of Pangolin may have changed the word.
         with contextlib.suppress(NoRouteError):
-            reader = connect(settings, environment, timeouts, word)
+            reader = connect(settings, environment, timeouts, resource_word)
             return reader, reader.resources()
     reader = connect(settings, environment, timeouts)
     return reader, reader.resources()
@@ -165,7 +169,7 @@ def listed(
     Raises:
         PangolinError: They cannot be read completely.
     """
-    reader = connect(settings, environment, None, before.word)
+    reader = connect(settings, environment, None, before.resource_word)
     more = _private(reader) if any(row.private for row in before.resources) else ()
     return (*reader.resources(), *more)
 

@@ -40,21 +40,21 @@ class ApiRules(HostRules):
     def __init__(
         self,
         snapshot: Snapshot,
-        unmoved: Mapping[str, LiveResource],
+        still_with_operator: Mapping[str, LiveResource],
         memory: Memory | None = None,
     ) -> None:
         """Take what was read.
 
         Args:
             snapshot: With the live resources.
-            unmoved: Our objects whose hosts an operator still publishes, by host.
+            still_with_operator: Our objects whose hosts an operator still publishes, by host.
             memory: Says which other stack has a host.
         """
         super().__init__(snapshot)
         self._snapshot = snapshot
         self._published = snapshot.published
         self._organization = organization(snapshot.published) if snapshot.published else None
-        self._unmoved = unmoved
+        self._still_with_operator = still_with_operator
         self._found: dict[str, ResolvedTunnel | Problem] = {}
         self._memory = memory
 
@@ -133,7 +133,7 @@ class ApiRules(HostRules):
         Either an operator still publishes the host for this stack, or a private resource may have
         its name.
         """
-        live = self._unmoved.get(host)
+        live = self._still_with_operator.get(host)
         if live is None:
             return self._maybe_private(host)
         message = (
@@ -258,7 +258,7 @@ def unusable(site: Site) -> str:
     )
 
 
-def is_usual(row: PublicResource) -> bool:
+def can_be_taken_over(row: PublicResource) -> bool:
     """Say whether a resource is a public HTTP, TCP or UDP one, the kinds that pic can take over."""
     return not row.private and (row.http or row.port is not None)
 
@@ -274,7 +274,7 @@ def hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
             why = "pic has a resource for the host under another name. Delete one in the dashboard"
         elif counts[row.host] > 1:
             why = f"several resources have the host. {DELETE_OTHERS}"
-        elif not is_usual(row):
+        elif not can_be_taken_over(row):
             why = (
                 "pic takes over only public HTTP, TCP and UDP resources. Delete it in the dashboard"
             )

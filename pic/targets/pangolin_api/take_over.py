@@ -60,7 +60,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
             memory=memory,
             checks_proxies=bool(lives),
         )
-        host_rules = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
+        host_rules = rules.ApiRules(trial, publishing.still_with_operator(trial, memory, settings))
         desired = desired_hosts(request, host_rules, NoticeLog())
         # The real plan stops at the conflict, so only a trial finds what else is in the way.
         obstacles.update(desired.obstacles)

@@ -95,18 +95,18 @@ class PangolinApi(Target):
         last_deep_read = ""
         is_deep_read_due = False
         # The API's paths say `resource` or `public-resource`. If this is empty, pic asks which.
-        word_for_resource = ""
+        resource_word = ""
         if remembered is not None:
             last_deep_read = remembered.read
             is_deep_read_due = known.is_due(remembered, raw.now, interval)
             if not is_deep_read_due:
-                word_for_resource = remembered.word
+                resource_word = remembered.resource_word
         try:
             # Roles, users and private resources are listed only if the cluster uses them.
-            relevant_objects = needs.asking(raw, settings)
+            relevant_objects = needs.relevant_objects(raw, settings)
             extra_lists = needs.of(relevant_objects)
             published = reading.read(
-                settings, environment, timeouts, word_for_resource, needs=extra_lists
+                settings, environment, timeouts, resource_word, needs=extra_lists
             )
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
@@ -134,7 +134,7 @@ class PangolinApi(Target):
             return snapshot
         try:
             reader = reading.connect(
-                settings, request.environment, request.timeouts, published.word
+                settings, request.environment, request.timeouts, published.resource_word
             )
             if missing_lists != needs.NOTHING:
                 more = reading.with_needs(reader, published, missing_lists)
@@ -156,7 +156,7 @@ class PangolinApi(Target):
         timeouts: ReadTimeouts | None,
     ) -> host_reading.ApiHostReader:
         """Connect, in order to read single resources."""
-        reader = reading.connect(settings, environment, timeouts, published.word)
+        reader = reading.connect(settings, environment, timeouts, published.resource_word)
         return host_reading.ApiHostReader(reader, published.members)
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
@@ -186,7 +186,7 @@ class PangolinApi(Target):
         snapshot = request.snapshot
         memory = request.memory
         settings = request.settings
-        still_with_operator = publishing.unmoved(snapshot, memory, settings)
+        still_with_operator = publishing.still_with_operator(snapshot, memory, settings)
         host_rules = rules.ApiRules(snapshot, still_with_operator, memory)
         desired = desired_hosts(request, host_rules, notices)
         asked = unconfirmed_writes.with_access_cleared(desired.resources, snapshot, memory)

@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.access import NO_ACCESS, Access
 from pic.model.bucket_data import MOST_BYTES, size
-from pic.model.writes import NO_WRITES, Writes, ended_by, hash_marking_unconfirmed
+from pic.model.writes import NO_WRITES, Writes, access_to_clear, hash_marking_unconfirmed
 from pic.snapshot import failures
 from tests.support.pass_through import passing
 
@@ -60,4 +60,7 @@ def test_the_largest_record_fits_its_config_map():
 
 @pytest.mark.parametrize("ended", [ENDED, NO_ACCESS])
 def test_an_entry_can_say_itself_what_its_write_ends(ended):
-    assert (ended_by(hash_marking_unconfirmed(ended)), ended_by("2-0123456789ab")) == (ended, None)
+    assert (
+        access_to_clear(hash_marking_unconfirmed(ended)),
+        access_to_clear("2-0123456789ab"),
+    ) == (ended, None)

@@ -70,7 +70,7 @@ def data(answer: Answer, request: str, action: str) -> Raw:
         raise broken(request, str(error)) from error
 
 
-def wordless(answer: Answer) -> Answer:
+def without_message(answer: Answer) -> Answer:
     """Return the answer to a request with a secret, without Pangolin's message.
 
     The message may quote the secret, so a fixed text replaces it.
@@ -92,7 +92,7 @@ def masked(answer: Answer, secret: str) -> Answer:
     the whole message is hidden.
     """
     if _lacks_action(answer) or not _PLAIN_SECRET.fullmatch(secret):
-        return wordless(answer)
+        return without_message(answer)
     pieces = {secret[at : at + _PIECE].lower() for at in range(len(secret) - _PIECE + 1)}
 
     def shown(word: str) -> str:

@@ -42,7 +42,7 @@ from pic.targets.pangolin_api.client.errors import (
     RejectedError,
     UnfinishedError,
     invalid,
-    is_passing,
+    is_temporary,
 )
 from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
 from pic.targets.pangolin_api.client.memo import Memo
@@ -174,7 +174,7 @@ class Client:
         may be sent again. An error that another attempt cannot mend is raised.
         """
         is_taken = isinstance(error, ConflictError)
-        if not is_taken and not is_passing(error):
+        if not is_taken and not is_temporary(error):
             raise error
         self.sleep(backoff(self.reader.connection.timeouts, error, attempt))
         rows = self.reader.at(wanted.host)
@@ -252,7 +252,7 @@ class Client:
 
     def _create(self, wanted: Wanted) -> Live:
         """Create a resource without targets, which is not yet public, and return it."""
-        path = f"{self.reader.org_path}/{self.reader.dialect.word}"
+        path = f"{self.reader.org_path}/{self.reader.dialect.resource_word}"
         try:
             row = self.reader.request("PUT", path, "createResource", self._create_body(wanted))
         except RejectedError as error:

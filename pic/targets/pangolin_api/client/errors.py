@@ -74,7 +74,7 @@ class UnfinishedError(PangolinError):
         self.resource = resource
 
 
-def is_passing(error: PangolinError) -> bool:
+def is_temporary(error: PangolinError) -> bool:
     """Say whether the same request may succeed soon."""
     if isinstance(error, GivenUpError):
         return False

@@ -24,7 +24,7 @@ class Dialect:
     """What this Pangolin can do. A caller may keep it, because only an update changes it.
 
     Attributes:
-        word: What a resource is called in paths: `resource` or `public-resource`.
+        resource_word: What a resource is called in paths: `resource` or `public-resource`.
         create: The fields of a create.
         update: The fields of an update.
         target: The fields of a target; as the other fields, only those need it that write.
@@ -33,7 +33,7 @@ class Dialect:
             edition lacks.
     """
 
-    word: str
+    resource_word: str
     create: frozenset[str] = frozenset()
     update: frozenset[str] = frozenset()
     target: frozenset[str] = frozenset()
@@ -64,7 +64,7 @@ def read(document: object, url: str) -> Dialect:
                 raise too_old(url, "its lists have no pages")
             resource_path = f"/{word}/{{resourceId}}"
             return Dialect(
-                word=word,
+                resource_word=word,
                 create=_body_fields(paths, f"/org/{{orgId}}/{word}", "put"),
                 update=_body_fields(paths, resource_path, "post"),
                 target=_body_fields(paths, f"{resource_path}/target", "put"),

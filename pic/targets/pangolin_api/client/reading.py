@@ -184,7 +184,7 @@ class Reader:
         Args:
             search: A part of name, niceId or host that they must have; empty returns all.
         """
-        path = f"{self.org_path}/{self.dialect.word}s"
+        path = f"{self.org_path}/{self.dialect.resource_word}s"
         paging = partial(_by_number, search=search)
         return self.pages(path, "resources", "listResources", parse.listed, paging)
 
@@ -248,7 +248,7 @@ class Reader:
 
     def path(self, resource: int) -> str:
         """Return the path of a resource."""
-        return f"/{self.dialect.word}/{resource}"
+        return f"/{self.dialect.resource_word}/{resource}"
 
     def with_access(self, live: Live, wanted: Asked) -> Live:
         """Return a resource with those of its rules, roles, users and emails that `wanted` sets.

@@ -38,7 +38,7 @@ from pic.targets.pangolin_api.client.errors import (
     NotInForceError,
     RejectedError,
     invalid,
-    is_passing,
+    is_temporary,
 )
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -166,7 +166,7 @@ class ResourceUpdate:
                 return self._send(self._plan())
             except PangolinError as error:
                 attempt += 1
-                if attempt == ATTEMPTS or not is_passing(error):
+                if attempt == ATTEMPTS or not is_temporary(error):
                     raise
                 self._sleep(backoff(self._reader.connection.timeouts, error, attempt))
             live = self._reader.live(self._live.id, self._wanted)
@@ -295,7 +295,7 @@ class ResourceUpdate:
         answer = self._reader.connection.send(step.method, path, body)
         # After any other answer Pangolin may still be at work on the lock.
         self._is_lock_refused = answer.status == 403 and self._locks_sent == 1
-        answers.data(answers.wordless(answer), f"{step.method} {path}", step.action)
+        answers.data(answers.without_message(answer), f"{step.method} {path}", step.action)
         if name in self._live.locks:
             self._old_lock_ids[name] = self._live.locks[name]
         if step.body is None:

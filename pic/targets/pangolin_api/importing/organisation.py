@@ -95,7 +95,7 @@ def read(
         resources=tuple(it for it in rows if it.id in readings),
         readings=readings,
         members=members,
-        word=reader.dialect.word,
+        resource_word=reader.dialect.resource_word,
         private_asked=True,
         response_headers=reader.dialect.response_headers,
     )

@@ -169,7 +169,7 @@ def normal(properties: Raw) -> dict[str, object]:
     return {name: value for name, value in values.items() if value}
 
 
-def ending(before: Raw, properties: Raw) -> dict[str, object]:
+def with_removals(before: Raw, properties: Raw) -> dict[str, object]:
     """Return `properties` with an empty value for each property that is no longer declared.
 
     For example, if the last deployment set `emails` and this one does not, the result has `emails:

@@ -115,7 +115,7 @@ def _normal(backend: Backend) -> dict[str, object]:
     return row
 
 
-def ending(before: Raw, properties: Raw) -> Raw:
+def with_removals(before: Raw, properties: Raw) -> Raw:
     """Return `properties`, changed to clear an expected HTTP status that is no longer declared.
 
     A health check without a status leaves the status that Pangolin has. So if the last deployment

@@ -183,7 +183,9 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
         return state
     # An absent value leaves Pangolin's. So `wanted` has an empty value for each setting or lock
     # that only the last deployment declared, while `declared` has the inputs as they are.
-    with_removals = backend_inputs.ending(state, access_inputs.ending(state, properties))
+    with_removals = backend_inputs.with_removals(
+        state, access_inputs.with_removals(state, properties)
+    )
     wanted = inputs.decode(with_removals)
     client = link.client
     removed_locks = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}

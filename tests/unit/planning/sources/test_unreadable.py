@@ -41,7 +41,9 @@ def test_routes_and_gateways_ask_nothing_of_a_stack_of_ingresses(world):
     assert world.plan == empty
     assert [it.name for it in snapshot.unchosen] == ["web"]
     assert {it.kind for it in snapshot.all_unreadable} == {"HTTPRoute", "Gateway"}
-    assert needs.of(needs.asking(world.raw(*asking), world.config.settings)) == needs.NOTHING
+    assert (
+        needs.of(needs.relevant_objects(world.raw(*asking), world.config.settings)) == needs.NOTHING
+    )
 
 
 def test_an_ingress_asks_nothing_of_a_stack_of_routes():
