@@ -16,12 +16,15 @@ import yaml
 from dev.workspace import ROOT
 from pic.settings.parse import parse
 from pic.snapshot import snapshot_file
+from tests.compare import journeys
 from tests.histories import adapter, machine, replaying, steps
 from tests.histories.pairs import choosing
 from tests.histories.pairs.commits import Commit
 from tests.support import deployed_scenarios, scenarios
 
 MOST_EXPLAINED = 3
+# Every seventh history meets one of these. Before 1.22, a private host needs a licence.
+OLDER = ({"version": "1.24"}, {"version": "1.22"}, {"version": "1.19", "licensed": True})
 UP = ["up", "--yes", "--report", "report.json"]
 NO_MANIFESTS = "{apiVersion: v1, kind: ConfigMap, metadata: {name: other, namespace: other}}"
 # A history reads mostly JSON. One of these commands runs before every second deployment.
@@ -61,6 +64,7 @@ def every(seed, histories, base=ROOT):
     for path in sorted(ROOT.glob("tests/releases/*/*/world.json")):
         name = path.parent.relative_to(ROOT / "tests")
         yield str(name), partial(_released_stack, path.parent)
+    yield from journeys.every()
     for number in range(histories):
         make = partial(_history, seed, number, reach=reach, second_filters=second_filters)
         yield f"histories/{seed}-{number}", make
@@ -216,4 +220,5 @@ def _history(seed, number, *, reach, second_filters):
         woven.append(step)
     if number % 5 == 0:
         woven.append(["destroy", "--yes"])
-    return {"kind": "history", "steps": replaying.as_text(woven)}
+    pangolin = OLDER[number // 7 % len(OLDER)] if number % 7 == 2 else {}
+    return {"kind": "history", "pangolin": pangolin, "steps": replaying.as_text(woven)}

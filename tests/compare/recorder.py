@@ -10,14 +10,17 @@ import contextlib
 import datetime as dt
 import gc
 import gzip
+import hashlib
 import io
 import json
 import os
 import random
+import re
 import secrets
 import sys
 import tempfile
 import time
+from functools import partial, partialmethod
 from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import patch
@@ -27,6 +30,21 @@ from unittest.mock import patch
 
 CHECKOUT = Path(__file__).parents[2]
 NOW = 1_767_225_600.0
+# A string of JSON that follows the name of a secret, or that is the value of a header.
+SECRET = re.compile(
+    r'("(?:password|pincode|authorization|x-ftl-sid)": ?|"name": ?"[^"]*", ?"value": ?)'
+    r'("(?:[^"\\]|\\.)+")',
+    re.IGNORECASE,
+)
+
+
+def masked(text):
+    """Replace each secret by a digest, so that another value is still a difference."""
+
+    def digest(match):
+        return f'{match[1]}"<secret {hashlib.sha256(match[2].encode()).hexdigest()[:8]}>"'
+
+    return SECRET.sub(digest, text)
 
 
 class Transcript:
@@ -41,7 +59,11 @@ class Transcript:
 
     def add_resources(self, title, resources):
         # Pulumi's protocol does not keep the order of keys.
-        self.add(title, "\n".join(json.dumps(it, sort_keys=True) for it in resources))
+        self.add(title, masked("\n".join(json.dumps(it, sort_keys=True) for it in resources)))
+
+    def add_requests(self, words, requests):
+        self.add(f"the requests of {' '.join(words)}", masked("\n".join(requests)))
+        requests.clear()
 
     def add_run(self, words, code, out, err):
         self.add(f"pic {' '.join(words)}", f"exit code {code}\n{out}\nstandard error:\n{err}")
@@ -96,6 +118,12 @@ def record_release(job, folder, transcript):
             with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
                 code = main(words, environment)
             transcript.add_run(words, code, out.getvalue(), err.getvalue())
+            sent = [f"{it.method} {it.path} {it.body.decode()}" for it in world.pangolin.log]
+            # Here pic has its threads, so its requests to Pangolin have no fixed order.
+            sent = sorted(sent) + [f"{it.method} {it.path}" for it in world.pihole.log]
+            transcript.add_requests(["pic", words[0]], sent)
+            world.pangolin.log.clear()
+            world.pihole.log.clear()
         if hasattr(engine, "declared"):
             declared = [*engine.declared.register, *engine.declared.resources]
             transcript.add_resources(
@@ -103,23 +131,57 @@ def record_release(job, folder, transcript):
             )
 
 
-@contextlib.contextmanager
-def recorded_site(folder, transcript):
-    """Yield simulated servers, and record each command that runs against them."""
-    from tests.histories import adapter
-    from tests.histories.site import CLUSTER_URL, Site
+def _site(job, folder):
+    """Return a site whose simulators have the fields that the job names, such as a version."""
+    from dev.pangolin_api import Pangolin
+    from dev.pihole import PiHole
+    from tests.histories.site import Site
 
-    site, run, requests = Site(folder), adapter.run, []
-    send, ask_cluster = site.send, site.ask_cluster
+    fields = dict(job.get("pangolin", {}))
+    if "version" in fields:
+        fields["version"] = tuple(map(int, fields["version"].split(".")))
+    with (
+        patch.object(Pangolin, "__init__", partialmethod(Pangolin.__init__, **fields)),
+        patch.object(PiHole, "__init__", partialmethod(PiHole.__init__, **job.get("pihole", {}))),
+    ):
+        return Site(folder)
+
+
+def _note_requests(site):
+    """Let a site keep its `requests`, and answer those that match its `faults` with an error."""
+    from dev.faults import Faults
+    from tests.histories.site import CLUSTER_URL
+
+    send, ask_cluster, requests = site.send, site.ask_cluster, []
+    site.requests, site.faults = requests, Faults()
 
     def noted_send(method, url, body, headers):
-        if not url.startswith(CLUSTER_URL):
-            requests.append(f"{method} {url} {body.decode()}")
-        return send(method, url, body, headers)
+        if url.startswith(CLUSTER_URL):
+            return send(method, url, body, headers)
+        requests.append(f"{method} {url} {body.decode()}")
+        requests.append(f"    with {json.dumps(dict(headers), sort_keys=True)}")
+        fault = site.faults.of(method, url)
+        if fault is None or fault.effect:
+            answer = send(method, url, body, headers)
+        if fault:
+            answer = fault.status, fault.headers, fault.body
+        requests[-1] += f" gets {answer[0]}"
+        return answer
 
     def noted_ask_cluster(method, path, body):
         requests.append(f"{method} {path} {json.dumps(body, sort_keys=True)}")
         return ask_cluster(method, path, body)
+
+    site.send, site.ask_cluster = noted_send, noted_ask_cluster
+
+
+@contextlib.contextmanager
+def recorded_site(job, folder, transcript):
+    """Yield simulated servers, and record each command that runs against them."""
+    from tests.histories import adapter
+
+    site, run = _site(job, folder), adapter.run
+    _note_requests(site)
 
     def recorded_run(words, *arguments):
         result = "none, because the run was killed or has crashed", "", ""
@@ -127,8 +189,7 @@ def recorded_site(folder, transcript):
             result = run(words, *arguments)
         finally:
             transcript.add_run(words, *result)
-            transcript.add(f"the requests of pic {words[0]}", "\n".join(requests))
-            requests.clear()
+            transcript.add_requests(["pic", words[0]], site.requests)
             if words[0] == "up":
                 report = folder / "report.json"
                 transcript.add("the report", report.read_text() if report.exists() else "")
@@ -136,22 +197,94 @@ def recorded_site(folder, transcript):
                     transcript.add_resources(f"the state of {stack}", resources)
         return result
 
-    site.send, site.ask_cluster = noted_send, noted_ask_cluster
     with patch.object(adapter, "run", recorded_run):
         yield site
 
 
 def record_cluster(job, folder, transcript):
-    """Run steps against simulated servers. A step is a command, or an object for the cluster."""
-    with recorded_site(folder, transcript) as site:
+    """Run steps against simulated servers.
+
+    A step is a command, an object for the cluster, or the name of an action under `do`.
+    """
+    with recorded_site(job, folder, transcript) as site:
         site.cluster.now = dt.datetime.fromisoformat(job["now"])
+        settings = dict(job["settings"])
+        actions = _actions(site, job["stack"], settings, transcript)
         for step in job["steps"]:
             if isinstance(step, list):
-                site.ask(job["stack"], job["settings"], *step)
+                site.ask(job["stack"], settings, *step)
+            elif "do" in step:
+                actions[step["do"]](*step["arguments"], **step["keywords"])
             else:
                 metadata = step["metadata"]
                 key = step["kind"], metadata.get("namespace", ""), metadata["name"]
                 site.put(*key, step)["metadata"].update(metadata)
+
+
+def _actions(site, stack, settings, transcript):
+    """Return what can happen between two commands, by name."""
+    from dev.faults import Fault
+    from tests.histories import dashboard
+
+    def ask(*request):
+        answer = site.server.ask(*request)
+        assert answer.status < 300, answer.body
+
+    def approved(words):
+        first = site.ask(stack, settings, *words)
+        # The last digest stands for all changes.
+        for digest in re.findall(r"--acknowledge (\w+)", first.out + first.err)[-1:]:
+            site.ask(stack, settings, *words, "--acknowledge", digest)
+
+    def batch(configuration, calls):
+        _call_at_once(site, configuration, calls, transcript)
+        transcript.add_requests(["the batch"], site.requests)
+
+    return {
+        "approved": approved,
+        "set": settings.update,
+        "delete": site.delete,
+        "lose state": site.lose_state,
+        "ask": ask,
+        "edit": partial(dashboard.edit, site.server),
+        "ignore": site.server.ignore,
+        "fail": lambda **fields: site.faults.add(Fault("answer", **fields)),
+        "heal": site.faults.clear,
+        "lines": lambda lines: setattr(site.pihole, "lines", lines),
+        "batch": batch,
+    }
+
+
+def _call_at_once(site, configuration, calls, transcript):
+    """Call Pi-hole's provider as the real engine does, so that it joins the calls in a batch.
+
+    A call is a host, its address in the state and its new address. Either address may be None.
+    """
+    from tests.histories import adapter
+
+    sdk, wrapped = adapter.sdk, adapter.wrapped
+
+    def call(provider, host, old, new):
+        urn, inputs = f"urn:pulumi:prod::pic::record::{host}", wrapped({"host": host, "ip": new})
+        if old is None:
+            return provider.create(sdk.CreateRequest(urn, inputs, 0, preview=False))
+        known = urn, f"{host}/{'AAAA' if ':' in old else 'A'}", wrapped({"host": host, "ip": old})
+        if new is None:
+            return provider.delete(sdk.DeleteRequest(*known, 0))
+        return provider.update(sdk.UpdateRequest(*known, inputs, 0, [], preview=False))
+
+    async def call_all(provider):
+        results = await asyncio.gather(
+            *(call(provider, *it) for it in calls), return_exceptions=True
+        )
+        await provider.cancel()
+        return results
+
+    with adapter.connected(site):
+        provider = adapter._Provider(adapter.pihole_plugin, site.environment, configuration)  # noqa: SLF001
+        results = asyncio.run(call_all(provider._served))  # noqa: SLF001
+    errors = (f"{calls[at]}: {it}" for at, it in enumerate(results) if isinstance(it, Exception))
+    transcript.add("the errors of the batch", "\n".join(errors))
 
 
 def record_history(job, folder, transcript):
@@ -159,7 +292,7 @@ def record_history(job, folder, transcript):
     from tests.histories import replaying
     from tests.histories.world import World
 
-    with recorded_site(folder, transcript) as site:
+    with recorded_site(job, folder, transcript) as site:
         world = World(site)
         for step in replaying.from_text(job["steps"]):
             if isinstance(step, list):
@@ -215,6 +348,7 @@ def record(job):
     """Return the sections of the transcript of one input."""
     seeded = random.Random(0)  # noqa: S311 - it makes the passwords of simulated servers
     secrets.token_bytes = lambda size=None: seeded.randbytes(size or 32)
+    secrets.randbelow, secrets.choice = seeded.randrange, seeded.choice
     with tempfile.TemporaryDirectory(prefix="pic-compare-") as name, contextlib.chdir(name):
         folder = Path(name).resolve()
         transcript = Transcript(folder)
@@ -233,9 +367,9 @@ def record_all(jobs_file):
     for job, name in json.loads(Path(jobs_file).read_text()):
         path = Path(name)
         if not path.exists():
-            partial = path.with_suffix(f".{os.getpid()}")
-            partial.write_bytes(gzip.compress(json.dumps(record(job)).encode(), compresslevel=3))
-            partial.replace(path)
+            draft = path.with_suffix(f".{os.getpid()}")
+            draft.write_bytes(gzip.compress(json.dumps(record(job)).encode(), compresslevel=3))
+            draft.replace(path)
 
 
 if __name__ == "__main__":

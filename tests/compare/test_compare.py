@@ -1,5 +1,7 @@
+import shutil
+
 from dev.workspace import ROOT
-from tests.compare import differences, inputs, recording
+from tests.compare import differences, inputs, journeys, recorder, recording
 
 RUN = ["pic diff", "exit code 0\nshop.example.com"]
 
@@ -45,9 +47,44 @@ def test_the_file_name_of_a_transcript_changes_with_its_input():
     assert recording.file_name({"steps": "a"}) != recording.file_name({"steps": "b"})
 
 
+def test_a_secret_in_a_request_becomes_a_digest_of_its_value():
+    sent = '{"password": "%s", "pincode": null, "headers": [{"name": "Key", "value": "%s"}]}'
+
+    first, second = (recorder.masked(sent % (it, it)) for it in ("hunter2", "hunter3"))
+
+    assert "hunter" not in first + second
+    assert '"pincode": null' in first
+    assert first != second
+
+
+def test_a_key_of_a_body_that_the_server_tolerates_is_a_difference(tmp_path):
+    changed = tmp_path / "changed"
+    shutil.copytree(ROOT / "pic", changed / "pic")
+    for name in ("dev", "tests"):
+        (changed / name).symlink_to(ROOT / name)
+    for target, old, new in (
+        ("pangolin_api", '"enabled": rule.enabled,', ""),
+        ("pihole", '"/api/auth", {"password"', '"/api/auth", {"totp": None, "password"'),
+    ):
+        files = (changed / "pic/targets" / target / "client").glob("*.py")
+        path = next((it for it in files if old in it.read_text()), None)
+        assert path, f"no client has {old} any more, so choose another key"
+        path.write_text(path.read_text().replace(old, new))
+    job = journeys.job([journeys.host("a", rules="[deny path /x]", dns="10.0.0.1"), journeys.UP])
+    sides = [(ROOT, tmp_path / "first"), (changed, tmp_path / "second")]
+
+    recording.record([job], sides, workers=1)
+
+    transcripts = (recording.read(folder / recording.file_name(job)) for _, folder in sides)
+    ((title, lines),) = differences.between(*transcripts)
+    added = {it.split()[1].rpartition("/")[2] for it in lines if it.startswith("+")}
+    assert (title, added) == ("2. the requests of pic up", {"rule", "auth"})
+
+
 def test_two_recordings_of_the_checkout_are_equal(tmp_path):
     """This also shows that the recorder still fits the harnesses of the tests."""
     wanted = "scenarios/register-decides-before-age", "reviews/outside-", "histories/"
+    wanted += "journeys/doctor/1.27", "journeys/batches/v6"
     jobs = [make() for name, make in inputs.every(1, 1) if name.startswith(wanted)]
     folders = [tmp_path / "first", tmp_path / "second"]
 
