@@ -139,7 +139,7 @@ SSO_PROVIDER = Option(
         example="Keycloak",
         pattern=r"[^\x00-\x1f]+",
     ),
-    meaning="requires a login, and sends visitors straight to this identity provider",
+    meaning="requires SSO, and sends visitors straight to this identity provider",
     title="the redirect to an identity provider",
     stored_as="ssoProvider",
 )

@@ -30,8 +30,8 @@ class Key:
 
 
 _ACCESS_KEYS = (
-    Key("sso-roles", "names of roles", "requires a login, and lets in these roles"),
-    Key("sso-users", "names of users", "requires a login, and lets in these users"),
+    Key("sso-roles", "names of roles", "requires SSO, and lets in administrators and these roles"),
+    Key("sso-users", "names of users", "requires SSO, and lets in administrators and these users"),
     Key(
         "whitelist-emails",
         "email addresses",
@@ -52,7 +52,7 @@ _ACCESS_KEYS = (
     Key(
         "visibility",
         "public, private",
-        "private makes the host reachable only through Pangolin's clients, for administrators,"
+        "private makes the host reachable only through Pangolin's VPN client, for administrators,"
         " sso-roles and sso-users",
     ),
     *(
@@ -63,7 +63,7 @@ _ACCESS_KEYS = (
     Key("health-check-interval", "seconds", "sets the time between two health checks"),
     Key("health-check-port", "a port", "sends the health check to another port"),
     Key("health-check-mode", "http, tcp", "tcp checks only that the port is open"),
-    Key("health-check-status", "an HTTP status", "sets the only healthy status"),
+    Key("health-check-status", "an HTTP status", "sets the only status that counts as healthy"),
     Key("rewrite-path", "a path", "replaces the path before a request reaches its backend"),
     Key(
         "rewrite-type",
@@ -80,16 +80,24 @@ KEYS = (
     ),
     Key(
         "tunnel-name",
-        "a list of sites, or a PangolinTunnel",
-        "chooses the site or the tunnel that exposes the hosts",
+        "a list of sites; with an operator, a PangolinTunnel",
+        "chooses the sites through which Pangolin reaches the backends",
     ),
     Key(
         "domain-name",
         "a domain",
-        "sets the base domain; a host outside that domain is moved below it",
+        "chooses the domain in Pangolin; with example.com, the host wiki.home.lan is exposed as"
+        " wiki.example.com",
     ),
-    Key("subdomain", "DNS labels", "replaces the subdomain of the only host"),
-    Key("sso", "true, false", "true requires a login", "a login is required"),
+    Key(
+        "subdomain",
+        "DNS labels",
+        "renames the host of an Ingress that has only one; with docs, wiki.example.com is exposed"
+        " as docs.example.com",
+    ),
+    Key(
+        "sso", "true, false", "true requires SSO, and lets in administrators", "a login is required"
+    ),
     Key("block-access", "true, false", "true blocks all access", "all access is blocked"),
     Key(
         "path-regex",
