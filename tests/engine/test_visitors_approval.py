@@ -84,8 +84,12 @@ def init_at_a_terminal(stage, typed):
 
 def test_a_dropped_login_is_held_after_the_answer_one_team(site):
     stage = site.stage
+    file = StackFile(stage.workspace.path, stage.name)
+    # pic asks only about a stack that is not bound to its cluster yet.
+    lines = file.path.read_text().splitlines(keepends=True)
+    file.path.write_text("".join(it for it in lines if "pic:clusterId" not in it))
     init_at_a_terminal(stage, "one\n")
-    assert StackFile(stage.workspace.path, stage.name).settings()["tenants"] == "one"
+    assert file.settings()["tenants"] == "one"
     site.ingress("admin", SSO)
     pic(site, 0, "up")
     gets(site, admin=LOGIN)

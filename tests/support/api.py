@@ -91,7 +91,7 @@ NAMESPACE = re.compile(f"{CORE}/namespaces/([^/]+)")
 
 
 class Api:
-    """A fake API server. A path without answers returns 404.
+    """A fake API server. A path without answers returns 404, but a list of ConfigMaps is empty.
 
     Attributes:
         time: The time of its answers, in seconds since 1970; None for that of this machine.
@@ -132,6 +132,8 @@ class Api:
             # A namespace exists unless a test says otherwise.
             if match := NAMESPACE.fullmatch(request.path):
                 return Answer({"kind": "Namespace", "metadata": {"name": match[1]}})
+            if request.method == "GET" and path.endswith("/configmaps"):
+                return Answer({"kind": "ConfigMapList", "metadata": {}, "items": []})
             return Answer({"kind": "Status", "message": "not found"}, 404)
         answer = answers.pop(0) if len(answers) > 1 else answers[0]
         notes = [it for key, it in self.notes.items() if key.rpartition("/")[0] == path]

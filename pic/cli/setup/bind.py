@@ -215,7 +215,7 @@ def write_stack_file(  # noqa: PLR0913 - the last six are optional
         of_target = review.problems or review.unchecked
         why = _no_target() if crds else needed or of_target
         return _unwritten({**overrides, **chosen}, why)
-    chosen.update(_register(transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job))
+    chosen.update(_register(file, transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
@@ -224,6 +224,9 @@ def write_stack_file(  # noqa: PLR0913 - the last six are optional
             values.setdefault("foreignProtection", "hold")
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
+    # The namespace of a job is among the steps to which the user has yet to agree.
+    may_create = is_asked and not has_job
+    created = register.create_usual(transport, register_namespace(settings)) if may_create else ()
     missing = [
         *crds,
         *(_other_target() if crds else ()),
@@ -231,19 +234,39 @@ def write_stack_file(  # noqa: PLR0913 - the last six are optional
         *_missing_register(transport, settings, has_job=has_job),
     ]
     # Last, so that an error of the cluster leaves no file behind.
-    file.merge(values)
-    lines = [
-        f"wrote {file.display_path}",
-        *(f"  {wording.setting(key)}: {it}" for key, it in values.items()),
-    ]
-    # The question has said that already, and the role of a job reaches any namespace.
+    lines = [*created, *_merge(file, values)]
+    # At a terminal pic has chosen the best place, and the role of a job reaches any namespace.
     if not (is_asked or has_job):
         lines += register.advice(chosen.get("registerNamespace", ""))
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target()]
     awaited = () if found is None else tunnels.awaited(found, settings)
-    return _result(lines, missing, needed or awaited, review, next_verbs)
+    return _result(lines, missing, needed or awaited, review, _next_steps(file.stack, next_verbs))
+
+
+def _merge(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
+    """Write settings, and return a line for each, with the value that it replaces."""
+    before = file.settings() if file.path.exists() else {}
+    file.merge(values)
+    lines = [f"wrote {file.display_path}"]
+    for key, value in values.items():
+        lines.append(f"  {wording.setting(key)}: {value}")
+        old = str(_as_flag(before.get(key, value)))
+        # A flag spells `true` as text, and the file may have a boolean.
+        if old.lower() != str(_as_flag(value)).lower():
+            lines.append(f"    This replaces {old}")
+    return lines
+
+
+def _next_steps(stack: str, verbs: Sequence[str]) -> Sequence[str]:
+    if not verbs:
+        return ()
+    return (
+        *(f"  {wording.for_stack(verb)}" for verb in verbs),
+        "Or deploy with Pulumi itself:",
+        f"  pulumi up --stack {stack}",
+    )
 
 
 def _other_target() -> Sequence[str]:
@@ -253,14 +276,25 @@ def _other_target() -> Sequence[str]:
     )
 
 
-def _register(
-    transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool, has_job: bool
+def _register(  # noqa: PLR0913 - the last two say who runs pic, and for whom
+    file: StackFile,
+    transport: Transport,
+    settings: Settings,
+    ask: Ask,
+    *,
+    is_asked: bool,
+    has_job: bool,
 ) -> Mapping[str, str]:
     """Return the setting for the register, unless the stack has it or it stays open."""
     if settings.register_namespace:
         return {}
-    choose = register.choose_for_job if has_job else register.choose
-    namespace = choose(transport, settings, ask, is_asked=is_asked)
+    if is_asked:
+        of_project = register.of_other_stacks(file, listing.read_cluster_id(transport, settings))
+        namespace = register.choose_at_terminal(transport, settings, ask, of_project=of_project)
+    elif has_job:
+        namespace = register.choose_for_job(transport, settings, ask)
+    else:
+        namespace = register.choose(transport, settings, ask)
     return {"registerNamespace": namespace} if namespace else {}
 
 
@@ -333,7 +367,7 @@ def _result(
     missing: Sequence[str],
     needed: Sequence[Line],
     review: SetupResult,
-    next_verbs: Sequence[str],
+    next_steps: Sequence[str],
 ) -> BindResult:
     lines = list(done)
     if review.notes:
@@ -347,8 +381,8 @@ def _result(
         lines += ["", "The stack is not ready.", *map(str, reasons)]
     else:
         ready = "The cluster has everything that pic needs."
-        lines += ["", f"{ready} Next:" if next_verbs else ready]
-        lines += [f"  {wording.for_stack(verb)}" for verb in next_verbs]
+        lines += ["", f"{ready} Next:" if next_steps else ready]
+        lines += next_steps
     code = ClusterError.exit_code if problems else 0
     return BindResult("\n".join(lines), code, is_ready=not reasons)
 

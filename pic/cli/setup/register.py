@@ -1,20 +1,23 @@
-"""Chooses the namespace of the register, and checks that the cluster has it."""
+"""Chooses the namespace of the register, creates the usual one, and checks that it exists."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pic.cli.setup import job_objects
+from pic.cli.setup import job_objects, job_steps
+from pic.cluster import listing
 from pic.cluster.listing import CORE, StatusError, Transport, read_register
 from pic.cluster.review_access import is_allowed
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.json_values import mapping, sequence
 from pic.core.pod_wording import USUAL_NAMESPACE
+from pic.model.names import BUCKET_LABEL
 from pic.report.findings import Finding, failed, passed, skipped
-from pic.settings.kinds import CONFIG_MAP
-from pic.settings.parse import Settings
+from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.settings.parse import Settings, Tenants, parse
 from pic.settings.permissions import Permission
-from pic.snapshot.loose import maps_at
+from pic.settings.stack_file import StackFile, stacks
+from pic.snapshot.loose import maps_at, word
 from pic.targets.base.setup import Ask, setting
 
 NAME = "register"
@@ -24,17 +27,81 @@ QUESTION = """pic records which namespace owns which host in ConfigMaps, called 
 Only the platform team should be able to write them. pic's own roles for
 pipelines and pods need the namespace pic.
 Namespace for the register: """
+ELSEWHERE = """Other stacks have their registers in {}.
+Stacks respect each other's hosts only if their registers share a namespace.
+"""
 BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
 _DEPLOYING_ACCOUNTS = ("pic-up", "pic-watch")
 
 
-def choose(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool = False) -> str:
-    """Return the namespace for a stack that names none; empty if it is open."""
+def choose_at_terminal(
+    transport: Transport, settings: Settings, ask: Ask, *, of_project: str = ""
+) -> str:
+    """Return the namespace for a new stack, which also suits a later schedule or watcher.
+
+    pic asks only about a namespace that a tenant may control. The usual one need not exist yet.
+
+    Args:
+        transport: The connection to the cluster.
+        settings: The settings of the new stack.
+        ask: Asks the user.
+        of_project: Where the project's other stacks of this cluster have their registers.
+    """
+    if of_project:
+        return of_project
+    other = settings.tunnel_namespace or DEFAULT
+    is_new = is_absent(transport, USUAL_NAMESPACE)
+    if not _may_write(transport, USUAL_NAMESPACE) or (is_new and not _may_create(transport)):
+        return setting(ask, f"{QUESTION}[{other}] ", "registerNamespace") or other
+    if _may_write(transport, other) and _has_registers(transport, settings):
+        return other
+    places = _places(transport)
+    # Any tenant can label a ConfigMap, so such a namespace is named, but is never the default.
+    elsewhere = "" if USUAL_NAMESPACE in places else ", ".join(places)
+    is_trusted = is_new or settings.tenants is Tenants.ONE or _has_accounts(transport)
+    if is_trusted and not elsewhere:
+        return USUAL_NAMESPACE
+    lead = ELSEWHERE.format(elsewhere) if elsewhere else ""
+    question = f"{lead}{QUESTION}[{USUAL_NAMESPACE}] "
+    return setting(ask, question, "registerNamespace") or USUAL_NAMESPACE
+
+
+def of_other_stacks(file: StackFile, cluster_id: str) -> str:
+    """Return the namespace that a project's other stacks of a cluster share; empty if none."""
+    places = set()
+    for name in stacks(file.root):
+        try:
+            other, _ = parse(StackFile(file.root, name).settings(), {})
+        except SettingsError:
+            # A broken stack must not stop a new one. `pic doctor` names it.
+            continue
+        if other.cluster_id == cluster_id:
+            places.add(register_namespace(other))
+    return places.pop() if len(places) == 1 else ""
+
+
+def create_usual(transport: Transport, namespace: str) -> Sequence[str]:
+    """Create a missing namespace if it is the usual one, and say so. Another may be misspelt.
+
+    Raises:
+        ClusterError: The cluster refuses, or does not answer.
+    """
+    if not (
+        namespace == USUAL_NAMESPACE and is_absent(transport, namespace) and _may_create(transport)
+    ):
+        return ()
+    subject = job_objects.JobObject(job_objects.NAMESPACE, namespace, "", {})
+    job_steps.take(transport, job_steps.JobStep(job_steps.JobAction.CREATE, subject))
+    return (f"created the namespace {namespace}, where pic records who owns which host",)
+
+
+def choose(transport: Transport, settings: Settings, ask: Ask) -> str:
+    """Return the namespace for a script or an existing stack that names none; empty if open."""
     if _suits_shipped_roles(transport, settings):
         default = USUAL_NAMESPACE
     elif settings.tunnel_namespace:
         return settings.tunnel_namespace
-    elif settings.capabilities.objects and not is_asked:
+    elif settings.capabilities.objects:
         # It follows the tunnels, once their namespace is known.
         return setting(ask, QUESTION, "registerNamespace")
     else:
@@ -42,17 +109,17 @@ def choose(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool
     return setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
 
 
-def choose_for_job(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool) -> str:
+def choose_for_job(transport: Transport, settings: Settings, ask: Ask) -> str:
     """Return the namespace for a stack whose job gets its account there. It need not exist yet.
 
     Raises:
         SettingsError: Nobody has said that the usual namespace is safe for the job's token.
     """
     if _is_beside_tunnels(settings) or _has_registers(transport, settings):
-        return choose(transport, settings, ask, is_asked=is_asked)
+        return choose(transport, settings, ask)
     if answer := setting(ask, f"{QUESTION}[{USUAL_NAMESPACE}] ", "registerNamespace"):
         return answer
-    if not (is_asked or is_absent(transport, USUAL_NAMESPACE) or _has_accounts(transport)):
+    if not (is_absent(transport, USUAL_NAMESPACE) or _has_accounts(transport)):
         problem = (
             f"namespace {USUAL_NAMESPACE} exists, and whoever can read its Secrets would get the"
             " job's token"
@@ -106,6 +173,19 @@ def _has_registers(transport: Transport, settings: Settings) -> bool:
 def _may_write(transport: Transport, namespace: str) -> bool:
     permission = Permission("", "configmaps", "create", "to write the register", namespace)
     return is_allowed(transport, permission)
+
+
+def _may_create(transport: Transport) -> bool:
+    return is_allowed(transport, Permission("", "namespaces", "create", "for the register"))
+
+
+def _places(transport: Transport) -> list[str]:
+    """Return the namespaces that have a register; none if pic may not look everywhere."""
+    try:
+        found = listing.list_objects(transport, listing.Listing(listing.REGISTER, "", BUCKET_LABEL))
+    except listing.ForbiddenError:
+        return []
+    return sorted({word(it, "metadata", "namespace") for it in found})
 
 
 def _has_accounts(transport: Transport) -> bool:

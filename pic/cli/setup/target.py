@@ -51,33 +51,24 @@ def offer(
 
     Args:
         given: The settings that the stack file or a flag has; these are not asked for.
-        defaults: They have the values of PANGOLIN_URL and PANGOLIN_ORG.
+        defaults: They have the values of PANGOLIN_URL and PANGOLIN_ORG; nor are these.
         ask: Asks the user.
         has_operator: Whether the cluster has the CRDs of the operator.
     """
-    url = given.get("pangolinUrl")
+    url = given.get("pangolinUrl") or defaults.pangolin_url
     if not url:
-        if has_operator and not confirm(ask, API_QUESTION, default=True):
-            return {}
-        if has_operator and not defaults.pangolin_url:
+        if not has_operator:
+            url = setting(ask, NO_OPERATOR + URL_QUESTION, "pangolinUrl", needed=NEEDED)
+        elif confirm(ask, API_QUESTION, default=True):
             url = setting(ask, OR_OPERATOR + URL_QUESTION, "pangolinUrl")
-        else:
-            url = _answer(ask, NO_OPERATOR + URL_QUESTION, "pangolinUrl", defaults.pangolin_url)
     if not url:
         return {}
     values: dict[str, object] = {**PANGOLIN_API, "pangolinUrl": url}
     if "pangolinOrg" not in given and (
-        org := _answer(ask, ORG_QUESTION, "pangolinOrg", defaults.pangolin_org)
+        org := defaults.pangolin_org or setting(ask, ORG_QUESTION, "pangolinOrg", needed=NEEDED)
     ):
         values["pangolinOrg"] = org
     return values
-
-
-def _answer(ask: Ask, question: str, key: str, default: str) -> str:
-    """Ask for a setting that the stack needs, and offer the default if there is one."""
-    if default:
-        return setting(ask, f"{question}[{default}] ", key) or default
-    return setting(ask, question, key, needed=NEEDED)
 
 
 def corrected(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str, object]:

@@ -17,7 +17,8 @@ _EFFECT = "hosts can lose their login and become public without approval"
 
 def choose(given: Mapping[str, object], ask: Ask) -> Mapping[str, object]:
     """Return the settings for the user's answer; none if the given ones already answer."""
-    if "tenants" in given:
+    # A stack that is bound to its cluster has had this question, and Enter leaves no setting.
+    if "tenants" in given or "clusterId" in given:
         return {}
     answer = setting(ask, QUESTION, "tenants")
     if not answer:

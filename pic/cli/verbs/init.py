@@ -80,8 +80,9 @@ def add(verbs: common.Verbs) -> None:
         "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. If"
         " the stack cannot expose a host yet, pic says that it is not ready, and what to run next."
         " pic exits with code 5 if a check fails. If only the API key or a tunnel is still missing,"
-        " pic exits with code 0. Nothing changes in Pangolin. The cluster changes only with"
-        " --job-kubeconfig.",
+        " pic exits with code 0. Nothing changes in Pangolin. For a new stack at a terminal, pic"
+        " creates the namespace pic if the register goes there. Otherwise the cluster changes only"
+        " with --job-kubeconfig.",
         f"  {pic} init          asks for what it cannot find out\n"
         f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home"
         " --install-pulumi\n"
@@ -99,9 +100,9 @@ def add(verbs: common.Verbs) -> None:
         "--register-namespace",
         metavar="NAMESPACE",
         help="the namespace in which pic records who owns which host. Only the platform team should"
-        " be able to write there. pic's roles expect the namespace pic, which is the default for a"
-        " first stack once they are applied (default otherwise: kube-system, or the namespace of"
-        " an operator's tunnels)",
+        " be able to write there. pic's roles expect the namespace pic (default at a terminal: pic,"
+        " or where the other stacks have their registers. In a script: pic once those roles are"
+        " applied, and otherwise kube-system, or the namespace of an operator's tunnels)",
     )
     verb.add_argument(
         "--tenants",

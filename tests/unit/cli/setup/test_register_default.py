@@ -8,10 +8,12 @@ from pic.cli.setup import register
 from pic.cluster import listing
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import ClusterError, SettingsError
-from pic.settings.parse import Settings
+from pic.settings.parse import Settings, Tenants, parse
+from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Answer, config_maps, live_object, serving
 from tests.support.wording import says
 
+API = parse({"targets": "pangolin-api"}, {})[0].targets
 UP = f"{register.BINDINGS}/pic-up-cluster"
 
 
@@ -51,7 +53,7 @@ def transport(api, tmp_path):
 @pytest.fixture
 def choose(transport):
     return lambda **given: register.choose(
-        transport, Settings(**given), lambda _: "", is_asked=True
+        transport, Settings(**{"targets": API, **given}), lambda _: ""
     )
 
 
@@ -95,10 +97,8 @@ def test_roles_in_another_namespace_do_not_count(api, choose):
     assert choose() == "kube-system"
 
 
-def for_job(transport, answer="", *, is_asked=False, **given):
-    return register.choose_for_job(
-        transport, Settings(**given), lambda _: answer, is_asked=is_asked
-    )
+def for_job(transport, answer="", **given):
+    return register.choose_for_job(transport, Settings(targets=API, **given), lambda _: answer)
 
 
 def test_a_job_gets_the_usual_namespace_unless_registers_are_elsewhere(api, transport):
@@ -109,7 +109,7 @@ def test_a_job_gets_the_usual_namespace_unless_registers_are_elsewhere(api, tran
 
     set_registers(api, "kube-system", *config_maps(live_object("app.example.com")))
 
-    assert for_job(transport, is_asked=True) == "kube-system"
+    assert for_job(transport) == "kube-system"
 
 
 def test_the_token_of_a_job_goes_into_no_namespace_that_a_tenant_may_have_made(api, transport):
@@ -117,7 +117,6 @@ def test_the_token_of_a_job_goes_into_no_namespace_that_a_tenant_may_have_made(a
         for_job(transport)
 
     assert says(raised.value, "--register-namespace pic")
-    assert for_job(transport, is_asked=True) == "pic"
     apply_roles(api)
     assert for_job(transport) == "pic"
 
@@ -135,3 +134,63 @@ def test_a_failed_request_chooses_nothing(api, choose):
         choose()
 
     assert says(raised.value, "pic-up-cluster", "broken")
+
+
+def at_terminal(transport, of_project="", **given):
+    """Return the namespace that Enter leads to, and the questions."""
+    questions = []
+
+    def press_enter(question):
+        questions.append(question)
+        return ""
+
+    settings = Settings(targets=API, **given)
+    chosen = register.choose_at_terminal(transport, settings, press_enter, of_project=of_project)
+    return chosen, questions
+
+
+def test_at_a_terminal_pic_asks_only_about_a_namespace_that_a_tenant_may_have_made(api, transport):
+    chosen, (question,) = at_terminal(transport)
+    assert chosen == "pic"
+    assert says(question, "[pic]")
+    assert at_terminal(transport, tenants=Tenants.ONE) == ("pic", [])
+
+    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
+
+    assert at_terminal(transport) == ("pic", [])
+
+
+def test_at_a_terminal_a_new_stack_joins_the_other_stacks(api, transport):
+    assert at_terminal(transport, of_project="platform") == ("platform", [])
+
+    set_registers(api, "kube-system", *config_maps(live_object("app.example.com")))
+
+    assert at_terminal(transport) == ("kube-system", [])
+
+
+def test_a_register_in_any_other_namespace_is_named_but_is_not_the_default(api, transport):
+    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
+    items = [{"metadata": {"namespace": "shop", "name": "pic-lab-0"}}]
+    listed = Answer({"kind": "ConfigMapList", "metadata": {}, "items": items})
+    api.set_answers(f"{listing.CORE}/configmaps", listed)
+
+    chosen, (question,) = at_terminal(transport)
+
+    assert chosen == "pic"
+    assert says(question, "shop")
+
+
+def test_a_user_who_may_create_no_namespace_is_offered_one_that_exists(api, transport):
+    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
+    allow(api, [True, False])
+
+    assert at_terminal(transport)[0] == "kube-system"
+    assert register.create_usual(transport, "pic") == ()
+
+
+def test_only_readable_stacks_of_this_cluster_choose_the_place(tmp_path):
+    StackFile(tmp_path, "lab").merge({"clusterId": CLUSTER, "registerNamespace": "platform"})
+    StackFile(tmp_path, "far").merge({"clusterId": "another", "registerNamespace": "pic"})
+    StackFile(tmp_path, "broken").merge({"maxRemovals": "x"})
+
+    assert register.of_other_stacks(StackFile(tmp_path, "prod"), CLUSTER) == "platform"

@@ -1,6 +1,7 @@
 """Tests the command line of `pic init`: what it writes, and what it asks at a terminal."""
 
 import io
+import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -8,7 +9,7 @@ import pytest
 
 from pic.cli import main
 from pic.cli.setup.target import API_QUESTION, FLAGS
-from pic.cluster.listing import PANGOLIN
+from pic.cluster.listing import CORE, PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.model.operators import FAILURE
 from pic.settings.stack_file import StackFile
@@ -19,6 +20,7 @@ from tests.support.pulumi_machine import equipped
 from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
+NAMESPACES = f"{CORE}/namespaces"
 
 
 @pytest.fixture(autouse=True)
@@ -143,10 +145,10 @@ def test_init_asks_a_user_at_a_terminal(
 ) -> None:
     is_ready(api)
 
-    code, text = init_at_terminal(monkeypatch, Keyboard("one\nn\n pic \n"))
+    code, text = init_at_terminal(monkeypatch, Keyboard("one\nn\n"))
 
     assert code == 0
-    assert says(text, "many", "one", "1.22.0", "Use the Integration API?", "ConfigMaps")
+    assert says(text, "many", "one", "1.22.0", "Use the Integration API?")
     settings = StackFile(root, "prod").settings()
     assert (settings["tenants"], settings["registerNamespace"]) == ("one", "pic")
     # What the file says is not asked again.
@@ -173,7 +175,6 @@ def test_only_a_new_stack_for_which_init_asks_holds_foreign_protections(
 ):
     is_ready(api)
 
-    # The second run asks who uses the cluster, unless the file says so.
     for keyboard, words in ((stdin(), flags.split()), (Keyboard(), [])):
         init_at_terminal(monkeypatch, keyboard, *words)
 
@@ -234,8 +235,48 @@ def test_init_takes_an_empty_answer_as_the_default(
     code, _ = init_at_terminal(monkeypatch, Keyboard("\n"))
 
     settings = StackFile(root, "prod").settings()
-    assert (code, settings.pop("registerNamespace")) == (0, "kube-system")
+    assert (code, settings.pop("registerNamespace")) == (0, "pic")
     assert settings.keys() == {"tunnelNamespaces", "clusterId", "stackId", "foreignProtection"}
+    assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
+
+
+@pytest.mark.parametrize("stdin", [Keyboard, io.StringIO])
+def test_only_a_user_at_a_terminal_gets_the_namespace_pic_created(monkeypatch, api, capsys, stdin):
+    is_ready(api)
+    missing = Answer({"kind": "Status"}, 404)
+    api.set_answers(f"{CORE}/namespaces/pic", missing, missing, Answer({"metadata": {}}))
+
+    init_at_terminal(monkeypatch, stdin())
+
+    created = [it.body for it in api.requests if (it.method, it.path) == ("POST", NAMESPACES)]
+    out = capsys.readouterr().out
+    if stdin is Keyboard:
+        assert list(map(json.loads, created)) == [{"metadata": {"name": "pic"}}]
+        assert says(lines_with(out, "created the namespace"), "pic")
+    else:
+        assert created == []
+
+
+def test_with_the_url_in_a_variable_nothing_is_said_of_an_operator(root, monkeypatch, api, capsys):
+    is_ready(api)
+    monkeypatch.setattr("sys.stdin", Keyboard())
+    monkeypatch.setattr("sys.stderr", terminal := Terminal())
+    variables = {"PANGOLIN_URL": api.server, "PANGOLIN_ORG": "home", **equipped(root / "home")}
+
+    _, out, _ = run_pic(capsys, "init", "--site", "lab", **variables)
+
+    assert "operator" not in terminal.getvalue() + out
+    assert StackFile(root, "prod").settings()["targets"] == ["pangolin-api"]
+
+
+def test_init_names_the_value_that_a_flag_replaces(root, capsys, api):
+    is_ready(api)
+    words = ("init", "--tunnel-namespace", "net", "--config")
+    run_pic(capsys, *words, "takeOver=wiki.example.com", **equipped(root / "home"))
+
+    _, out, _ = run_pic(capsys, *words, "takeOver=shop.example.com", HOME=str(root), PATH="")
+
+    assert says(lines_with(out, "replaces"), "wiki.example.com")
 
 
 @pytest.mark.parametrize(
@@ -269,7 +310,7 @@ def test_a_bad_answer_is_asked_again_and_loses_no_other(
 ) -> None:
     is_ready(api)
     url = "https://api.example.com"
-    answers = ("me", "one", "nope", "y", "api", url, "my org", "home", "a/b", "Lab", "A b", "pic")
+    answers = ("me", "one", "nope", "y", "api", url, "my org", "home", "a/b", "Lab")
 
     code, text = init_at_terminal(monkeypatch, Keyboard("\n".join(answers)))
 
@@ -317,7 +358,8 @@ def test_a_bare_init_makes_the_stack_prod_with_a_state_in_the_folder(
 
     code, out, _ = run_pic(capsys, "init", "--tunnel-namespace", "net", HOME=str(root), PATH="")
 
-    assert (code, out.endswith("\n  pic diff\n  pic up\n")) == (0, True)
+    assert (code, "\n  pic diff\n  pic up\n" in out) == (0, True)
+    assert out.endswith("\n  pulumi up --stack prod\n")
     assert says(lines_with(out, "file://state"), "Pulumi.yaml")
     assert StackFile(root, "prod").settings()["clusterId"] == CLUSTER
 

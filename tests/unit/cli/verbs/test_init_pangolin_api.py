@@ -158,7 +158,7 @@ def test_a_new_stack_without_a_tunnel_can_change_to_the_api_as_init_says(
     assert "pic init --config targets=pangolin-api --pangolin-url URL" in out.splitlines()[-1]
     code, out = init("--config", "targets=pangolin-api")
 
-    assert (code, out.splitlines()[-1]) == (0, "  pic up --stack prod")
+    assert (code, out.splitlines()[-1]) == (0, "  pulumi up --stack prod")
 
 
 def test_a_terminal_gets_lines_that_fit(init: Init, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -196,5 +196,5 @@ def test_a_user_who_accepts_each_default_gets_no_advice_against_one(api, pangoli
     result = bind.bind_stack(tmp_path, "prod", {}, environment, press_enter, is_asked=True)
 
     assert result.is_ready
-    assert any(it.endswith(f"[{pangolin.url}] ") for it in questions)
+    assert not any("URL" in it or "organisation" in it for it in questions)
     assert "--register-namespace" not in result.text
