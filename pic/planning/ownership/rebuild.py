@@ -75,6 +75,7 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
         steps.append(Set("stackId", f'"{former_id}"'))
         if plan.register and plan.register.buckets and not wording.is_component():
             # After the change of id, the stack must adopt what it has made under its present id.
+            # The component `pic.Exposure`, which runs in a user's own program, cannot do that.
             steps.append(Adopt(request.stack.partition(".")[2]))
             has_old_records |= bool(plan.records)
     how = advice(settings, steps, has_records=has_old_records)

@@ -120,10 +120,13 @@ def still_with_operator(
 ) -> Mapping[str, LiveResource]:
     """Return this stack's PangolinResources whose hosts an operator still publishes, by host.
 
-    pic must not publish such a host a second time, unless the stack migrates from the operator.
-    Only the entry of a host that pic has published itself has a `spec_hash`.
+    A stack that once used the target `pangolin` wrote these objects, from which a third-party
+    operator makes resources in Pangolin. pic must not publish such a host a second time, unless the
+    stack migrates from the operator. Only the entry of a host that pic has published itself has a
+    `spec_hash`.
     """
-    if not settings.capabilities.direct or settings.migrates:
+    writes_to_pangolin_itself = settings.capabilities.direct
+    if not writes_to_pangolin_itself or settings.migrates:
         return {}
     moved = {entry.host for entry in memory.register.hosts.values() if entry.spec_hash}
     return {live.host: live for live in snapshot.operated if live.host not in moved}

@@ -73,7 +73,8 @@ def _null_target_fields(targets: tuple[Backend, ...]) -> Json:
     """Return the keys to set to null in each target that lacks them.
 
     Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
-    if the planned target has its key.
+    if the planned target has its key. A plan removes a health check by switching it off, and the
+    JSON of a target leaves out a check that is off.
     """
     absent: Json = {}
     if any(target.rewrite for target in targets):

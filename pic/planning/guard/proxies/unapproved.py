@@ -96,7 +96,12 @@ class Unapproved:
 
     @property
     def blocks(self) -> bool:
-        """Whether pic must block the host, since an owner's new route has an unknown filter."""
+        """Whether pic must block the host, since an owner's new route has an unknown filter.
+
+        A filter is a step that the proxy runs before a route, such as a middleware of Traefik. An
+        unknown one, such as a plugin, may be meant to keep visitors from the internet out. The
+        proxy serves the new route at once, so only a block of the whole host keeps it unexposed.
+        """
         # Another namespace must not be able to close the host in this way.
         return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
 

@@ -39,7 +39,9 @@ class WaysToProxies:
         self._routes = ProxyRoutes(snapshot)
         self._proxies = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
         self._proxies.update(*ProxyIndex(snapshot, settings).services.values())
-        # A proxy in the network of its nodes shows its addresses only in a status.
+        # A proxy in the network of its nodes shows its addresses only in a status. That includes
+        # the Ingresses that this stack does not expose (`unchosen`). An address that pic has
+        # written into a status itself (`has_own_address`) is no proxy's.
         self._status_addresses = {address for it in snapshot.gateways for address in it.addresses}
         for ingress in (*snapshot.ingresses, *snapshot.unchosen):
             if ingress.kind == names.INGRESS and not ingress.has_own_address:
