@@ -26,6 +26,7 @@ nav:
   - Home: index.md
   - Start:
       - tutorial.md
+      - install.md
       - concepts.md
       - pangolin-api.md
       - migrating.md
@@ -52,6 +53,7 @@ nav:
       - annotations.md
       - settings.md
       - commands.md
+      - notices.md
       - permissions.md
       - safety.md
       - limits.md

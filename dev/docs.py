@@ -5,13 +5,16 @@ around the tables is in dev/pages, where `$name` stands for a table.
 """
 
 import re
+import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from string import Template
 
 from dev import chart, keywords
 from dev.watch_permissions import watch_permissions
+from pic.cli.manual import help_reasons
 from pic.model.pass_through import OPTIONS, SSO_PROVIDER
+from pic.model.reasons import Level, Reason
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.settings.parse import parse, settings_table
@@ -20,6 +23,7 @@ from pic.targets.registry import write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
 _TEMPLATES = Path(__file__).resolve().parent / "pages"
+_PAGE_WIDTH = 140
 
 # The rows of each table. `make docs` fails if an annotation or a setting is in none of them.
 _ANNOTATIONS = {
@@ -78,7 +82,12 @@ _Need = tuple[str, Permission]
 
 def pages() -> dict[str, str]:
     """Return the generated pages by file name."""
-    tables = {"annotations": _annotations(), "settings": _settings(), "permissions": _permissions()}
+    tables = {
+        "annotations": _annotations(),
+        "settings": _settings(),
+        "permissions": _permissions(),
+        "notices": {"warnings": _notices(Level.WARNING), "remarks": _notices(Level.NORMAL)},
+    }
     return {f"{name}.md": _page(name, parts) for name, parts in tables.items()}
 
 
@@ -131,6 +140,24 @@ def _marked(text: str) -> str:
     """Return plain text as Markdown, with its settings as code and its pages as links."""
     text = re.sub(r"(?<!`)pic:\w+", r"`\g<0>`", text)
     return re.sub(r"([a-z-]+)\.md(#[a-z-]+)?", r"[\1](\g<0>)", text)
+
+
+def _notices(level: Level) -> str:
+    """Return a section for each reason of a level, with the text of `pic help REASON`."""
+    sections = []
+    for reason in sorted(it for it in Reason if it.level is level):
+        sections.append(f"### {reason.value}")
+        sections += map(_advice_as_markdown, help_reasons.paragraphs_about(reason))
+    return "\n\n".join(sections)
+
+
+def _advice_as_markdown(text: str) -> str:
+    # A terminal needs the folder or the command that leads to a page. Here a link does that.
+    text = re.sub(r"docs/([a-z-]+\.md)", r"\1", text)
+    text = re.sub(r"pic help ([a-z-]+)(#[a-z-]+)", r"\1.md\2", text)
+    code = r"(?:pic|pulumi) (?:up|init|plan|status|doctor)\b|--[a-z-]+|[a-z0-9.]+\.io/[a-z-]+"
+    text = re.sub(rf"(?<![`\w])(?:{code})", r"`\g<0>`", text)
+    return textwrap.fill(_marked(text), _PAGE_WIDTH, break_long_words=False, break_on_hyphens=False)
 
 
 def _permissions() -> dict[str, str]:

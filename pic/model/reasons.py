@@ -71,7 +71,7 @@ def _delete_orphan() -> str:
     """Return the advice on how to delete an object of pic that Pulumi's state lacks."""
     if wording.is_component():
         return "Delete the object with kubectl."
-    return f"{wording.sentence(Deploy())}, which deletes the object. pulumi up does not."
+    return f"{wording.sentence(Deploy())}, which removes it. A plain pulumi up does not."
 
 
 class Reason(StrEnum):
@@ -95,15 +95,16 @@ class Reason(StrEnum):
     # Alerts and scripts use these names, so they never change. The form is that of Kubernetes.
     ACCESS_NOT_MANAGED = _warning(
         "AccessNotManaged",
-        "A shared policy in Pangolin controls access to the host, or pic could not read who has"
-        " access. pic can block such a host, but sets no other access on it.",
+        "Someone has attached a shared policy to the host in Pangolin's dashboard, or pic could"
+        " not read who has access. pic can still block such a host, but cannot set its login,"
+        " roles or rules.",
         "Detach the policy in the dashboard, or do what the message says. While the host may be"
         " more open than its Ingress asks, pic does not change its backends.",
     )
     ACKNOWLEDGEMENT_UNUSED = _warning(
         "AcknowledgementUnused",
-        "A digest matches no held change. It was already used, or the change is now a different"
-        " one.",
+        "A digest that you gave to approve a held change matches no such change. The digest was"
+        " already used, or someone has edited the change since.",
         lambda: (
             f"Remove the digest from {wording.setting('acknowledge')}. If a change is still held,"
             " approve it with its current digest."
@@ -111,19 +112,20 @@ class Reason(StrEnum):
     )
     ALLOW_LIST_BYPASSED = _warning(
         "AllowListBypassed",
-        "A route that the ingress controller or Gateway serves at this host is behind an address"
-        " allow list, or requires a client certificate. The proxy sees only the connection of the"
-        " tunnel, so neither can tell a stranger from another visitor. pic does not expose a new"
-        " host, and blocks a live one.",
-        "Add a login, or rules that end by denying every address.",
+        "Your ingress controller or Gateway protects a route of this host with an address allow"
+        " list or a client certificate. Every visitor arrives there from the local address of"
+        " Pangolin's tunnel client, so neither check can tell visitors apart. pic refuses a new"
+        " host, and blocks a host that is already exposed.",
+        "Protect the host in Pangolin, with a login or with rules that end by denying every"
+        " address.",
     )
     ANNOTATION_CONFLICT = _warning(
         "AnnotationConflict",
         "Ingresses that share a host have different annotations.",
         "Give the Ingresses the same values. Until then, `true` wins for sso and block-access, a"
         " visitor gets in only if every Ingress allows it, and the oldest Ingress decides"
-        " everything else. If the Ingresses have no authentication method in common, the host"
-        " stays as it is.",
+        " everything else. If one Ingress asks only for a password and another only for SSO, no"
+        " way to log in suits both, and the host stays as it is.",
     )
     ANNOTATION_NOT_TEXT = _warning(
         "AnnotationNotText",
@@ -131,19 +133,21 @@ class Reason(StrEnum):
         " date or a boolean. pic uses the value as written, but the API server refuses the"
         " Ingress.",
         "Put the value in quotes. Flux drops the quotes around a variable, so with Flux write"
-        " ${quote}${NAME}${quote}, and set the variable quote to a double quote.",
+        " `${quote}${NAME}${quote}`, and set the variable `quote` to a double quote.",
     )
     APEX_UNSUPPORTED = _warning(
         "ApexUnsupported",
-        "The host is its own base domain, and the installed CRD requires a subdomain.",
+        "The host is a base domain itself, such as example.com. The installed Pangolin operator"
+        " needs a subdomain, such as www.example.com.",
         "Use a subdomain, verify a shorter base domain in the organisation, or upgrade the "
         "Pangolin operator.",
         Fate.HELD,
     )
     API_HOST_PUBLISHED = _warning(
         "ApiHostPublished",
-        "An earlier run published the host of pic:pangolinUrl, so the backend of that host may"
-        " have received the API key. The warning ends when the register forgets the host.",
+        "An earlier run exposed an Ingress under the host name of Pangolin's API, which is in"
+        " pic:pangolinUrl. The Service of that Ingress may have received the API key. The warning"
+        " ends when pic's register forgets the host.",
         "Delete the resource in the dashboard of Pangolin if it is still there. Then create a new "
         "API key, and delete the old one.",
         Fate.DELETED,
@@ -159,15 +163,16 @@ class Reason(StrEnum):
     )
     BACKEND_INVALID = _warning(
         "BackendInvalid",
-        "The backend does not name a port that traffic can be sent to.",
-        "Use a port that the Service has. A headless Service needs a numeric targetPort. For a "
-        "plan from files, add the Service or use a port number.",
+        "A path of the Ingress names no usable port of its Service.",
+        "Use a port that the Service has. A headless Service needs a numeric targetPort. If pic"
+        " reads manifest files, add the Service to those files, or name the port by its number.",
         Fate.HELD,
     )
     BACKEND_NOT_FOUND = _warning(
         "BackendNotFound",
         "The Service of a path does not exist.",
-        "Create the Service, or correct its name. A new host is exposed with its other paths.",
+        "Create the Service, or correct its name. If a new host has other paths that work, pic"
+        " exposes it with those.",
         Fate.HELD,
     )
     BEING_DELETED = _normal(
@@ -179,7 +184,7 @@ class Reason(StrEnum):
     )
     BLOCK_ACCESS = _normal(
         "BlockAccess",
-        "The annotation block-access makes Pangolin block all access, even for users who are"
+        "The annotation block-access makes Pangolin turn every visitor away, even users who are"
         " logged in.",
         "Nothing, if you want that. To require a login instead, use the annotation"
         " pangolin.ingress.k8s.io/sso.",
@@ -191,9 +196,11 @@ class Reason(StrEnum):
     )
     CONTROLLER_LOGIN = _normal(
         "ControllerLogin",
-        "The host leads through an ingress controller or a Gateway, which asks for a login of its"
-        " own. Reports show only the access in Pangolin, so they may call the host public.",
-        "Nothing. pic cannot prevent the removal of that login, but reports it as ProxyLoginLost.",
+        "Pangolin sends the host's requests to your ingress controller or Gateway, which asks for"
+        " a login of its own. pic's reports show only the protection in Pangolin, so they may call"
+        " the host public.",
+        "Nothing. If someone removes that login, pic cannot prevent it, but warns with"
+        " ProxyLoginLost.",
     )
     DOMAIN_NOT_VERIFIED = _warning(
         "DomainNotVerified",
@@ -203,9 +210,9 @@ class Reason(StrEnum):
     )
     DUPLICATE_KEY = _warning(
         "DuplicateKey",
-        "An object in a file has the same access annotation twice, or has the key `annotations`"
-        " twice. Only the last one applies, as with the API server.",
-        "Remove one of the two.",
+        "An object in a manifest file has the same access annotation twice, or has the key"
+        " `annotations` twice. pic uses only the last one, as Kubernetes does.",
+        "Remove the duplicate from the file.",
     )
     DUPLICATE_PATH = _warning(
         "DuplicatePath",
@@ -214,7 +221,7 @@ class Reason(StrEnum):
     )
     EDITED_BY_HAND = _warning(
         "EditedByHand",
-        "Someone used kubectl to change the spec of an object that pic created. The message names"
+        "Someone used kubectl to change a PangolinResource that pic created. The message names"
         " the field, and the value that pic writes instead.",
         "To keep the change, make it in the Ingress. Otherwise pic reverts the field with its"
         " next update.",
@@ -227,8 +234,8 @@ class Reason(StrEnum):
     )
     EXTERNAL_NAME_REFUSED = _warning(
         "ExternalNameRefused",
-        "The Service has type ExternalName, which could expose any address that the tunnel can "
-        "reach. The settings do not allow its address and port in this namespace.",
+        "The Service has the type ExternalName, so it could lead visitors to any machine that the"
+        " site can reach. pic's settings do not allow its address and port in this namespace.",
         lambda: (
             "Use a Service with a selector, or list the address and the port in"
             f" {wording.setting('addressPolicy')}."
@@ -242,25 +249,27 @@ class Reason(StrEnum):
     )
     FILE_SKIPPED = _normal(
         "FileSkipped",
-        "A file cannot be read, or it defines an object differently than another file does."
-        " pic left it out, because of --skip-broken or because both sides of an offline review"
-        " have the same content. Only the first is a warning.",
+        "A manifest file cannot be read, or defines an object differently than another file does,"
+        " and pic has left the file out. If the flag --skip-broken caused that, the notice is a"
+        " warning. If pic is reviewing a branch that does not change the file, it is a remark.",
         "Correct the file, or leave it out with --exclude. A template has to be rendered first.",
     )
     FOREIGN_ANNOTATION = _normal(
         "ForeignAnnotation",
-        "The Ingress has annotations of another controller, which have no effect here.",
+        "The Ingress has annotations of another ingress controller, such as ingress-nginx."
+        " Pangolin does not apply them.",
         lambda: (
             "Use the replacements that the message names, or remove the annotations."
-            f" {wording.command('plan')} --from CONTROLLER lists them all."
+            f" `{wording.command('plan')} --from CONTROLLER` lists all replacements."
         ),
     )
     FOREIGN_PROTECTION = _warning(
         "ForeignProtection",
         "An annotation of another controller, a policy or client certificate of a Gateway, or the"
         " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
-        " that restriction, so the host or port is public. If pic:foreignProtection is hold, pic"
-        " does not expose a new host, path or port like this.",
+        " that restriction, so the host or port would be public. By default, pic refuses a new host"
+        " or port that would lose a login or an allow list. One that is already exposed stays"
+        " public. With pic:foreignProtection set to warn, pic exposes a new one too.",
         'Set the annotation pangolin.ingress.k8s.io/sso to "true", or to "false" if the host should'
         " be public. Access rules also count as protection if they end by denying everyone. A"
         " SecurityPolicy applies if you use `target: gateway`. For a port, set that annotation to"
@@ -268,9 +277,9 @@ class Reason(StrEnum):
     )
     HELD = _warning(
         "Held",
-        "The change is held until you approve it. The host would let more visitors in, move to"
-        " another namespace, be removed or changed together with too many others, or take the"
-        " name of a server that pic depends on.",
+        "pic does not deploy this change until you approve it. For example, the host would lose"
+        " its login, move to another namespace, be removed together with too many others, or take"
+        " the name of a server that pic depends on.",
         lambda: (
             "If the change is intended, ask the platform team to approve it."
             f" {wording.command('status')} shows the command. Otherwise change the Ingress back."
@@ -279,8 +288,8 @@ class Reason(StrEnum):
     )
     HELD_BY_FINALIZER = _normal(
         "HeldByFinalizer",
-        "Kubernetes is deleting an object that pic created, and waits for its finalizers. pic"
-        " already treats the object as deleted.",
+        "Kubernetes is deleting a PangolinResource that pic created, and waits for its"
+        " finalizers. pic already treats the object as deleted.",
         lambda: (
             "Nothing. After ten minutes the notice becomes a warning. Then check that the Pangolin"
             " operator is running, because the operator removes the finalizer. If an Ingress asks"
@@ -290,8 +299,8 @@ class Reason(StrEnum):
     )
     HOST_CONFLICT = _warning(
         "HostConflict",
-        "The host belongs to another namespace or stack, or to a resource that this stack does"
-        " not own.",
+        "The Ingress asks for a host that belongs to someone else. The owner is another"
+        " namespace, another stack of pic, or a resource that someone created in Pangolin.",
         lambda: (
             "The message names the current owner. For a resource that was made in Pangolin's"
             " dashboard, it also says what to do."
@@ -306,34 +315,35 @@ class Reason(StrEnum):
         "CreatedTwice",
         "Two stacks created the same host or DNS record at the same moment. This stack keeps it.",
         lambda: (
-            "Run the other stack, which then removes its own copy. Check that the right namespace"
+            "Deploy the other stack, which removes its own copy. Check that the right namespace"
             " owns the host, and remove the host from the other Ingress."
             f" {wording.setting('hostPolicy')} prevents such a race."
         ),
     )
     HOST_FAILED = _warning(
         "HostFailed",
-        "The API server, Pangolin or Pi-hole did not accept the last change to the host.",
+        "Kubernetes, Pangolin or Pi-hole did not accept pic's last change to the host.",
         lambda: f"Correct what the message names, and {wording.step(Deploy())}.",
     )
     HOST_NOT_ALLOWED = _warning(
         "HostNotAllowed",
-        "The setting pic:hostPolicy does not allow the host in this namespace, or the host is"
-        " that of Pangolin's API, which pic never publishes.",
+        "The setting pic:hostPolicy does not allow the host in this namespace. Or the Ingress"
+        " asks for the host name of Pangolin's API, which pic never exposes.",
         "Use another host.",
         Fate.DELETED,
     )
     HOST_SHARED = _normal(
         "HostShared",
-        "The host leads through an ingress controller or a Gateway, which also serves the paths of"
-        " other routes there.",
-        "Nothing, if visitors of the host may reach those paths. Otherwise give them another host.",
+        "Pangolin sends all requests for the host to your ingress controller or Gateway. Visitors"
+        " therefore also reach the paths that other Ingresses or routes have on that host.",
+        "Nothing, if visitors of the host may reach those paths. Otherwise move those paths to"
+        " another host.",
     )
     INVALID_ANNOTATION = _warning(
         "InvalidAnnotation",
-        "The value of an annotation cannot be read.",
-        "Correct the value. The message says what is allowed. If the value of sso or block-access"
-        " cannot be read, pic treats it as true.",
+        "An annotation has a value that pic does not accept.",
+        "Correct the value. The message says what is allowed. pic treats an invalid value of sso"
+        " or block-access as true, so the host gets the login or the block.",
         Fate.HELD,
     )
     INVALID_HOST = _warning(
@@ -345,21 +355,21 @@ class Reason(StrEnum):
     )
     INVALID_OBJECT = _warning(
         "InvalidObject",
-        "The object does not have the shape that its kind requires.",
+        "A field of the object has the wrong form, such as a text where Kubernetes expects a list.",
         "Correct the field that the message names. Other objects are not affected.",
         Fate.HELD,
     )
     INVALID_PATH = _warning(
         "InvalidPath",
-        "The proxy cannot use the path. The path contains an unsafe character, or it is not a"
-        " valid regular expression.",
+        "Pangolin cannot use a path of the Ingress. The path contains an unsafe character, or is"
+        " not a valid regular expression.",
         "Correct the path. Other paths of the host are exposed.",
         Fate.HELD,
     )
     INVALID_TARGET_IP = _warning(
         "InvalidTargetIP",
-        "The address for the DNS record is missing, or is not usable. Or the Gateways of a route"
-        " have different addresses.",
+        "pic has no usable IP address for the host's record in Pi-hole. The address is missing or"
+        " invalid, or the route has several Gateways with different addresses.",
         lambda: (
             "Set or correct the annotation pihole.io/target-ip, or the setting"
             f" {wording.setting('piholeTargetIp')}."
@@ -368,7 +378,8 @@ class Reason(StrEnum):
     )
     IPV6_UNSUPPORTED = _warning(
         "IPv6Unsupported",
-        "With pic:piholeApi dns-local, Pi-hole has no records for IPv6 addresses.",
+        "The Ingress asks for a record with an IPv6 address. pic cannot create one while"
+        " pic:piholeApi is dns-local.",
         lambda: (
             "Nothing, if IPv4 is enough. pic still creates the IPv4 record. Otherwise set"
             f" {wording.setting('piholeApi')} to v6."
@@ -383,16 +394,18 @@ class Reason(StrEnum):
     )
     LABELS_REPAIRED = _normal(
         "LabelsRepaired",
-        "An object that pic created has lost its labels.",
+        "A PangolinResource that pic created has lost its labels.",
         "Nothing. pic sets them again. If it happens repeatedly, find out which client removes "
         "them.",
     )
     LEFT_BEHIND = _warning(
         "LeftBehind",
-        "A host belongs to the stack in pic:adoptFrom, or pic:takeOver names it, but no Ingress"
-        " of this stack gets the host. Or another resource still has a host that pic has removed.",
+        "Pangolin still serves a host that this stack does not manage. Either you asked pic to"
+        " take the host over, with pic:adoptFrom or pic:takeOver, but no Ingress of this stack"
+        " gets it. Or pic has removed its own resource, and another resource in Pangolin has the"
+        " same host name.",
         lambda: (
-            "Nothing, if the earlier stack is still in use. Otherwise the host stays exposed until"
+            "Nothing, if another stack still runs the host. Otherwise the host stays exposed until"
             " you delete its resource, with kubectl or in Pangolin's dashboard. For a host in"
             f" {wording.setting('takeOver')}, add its Ingress, or remove the host from the"
             " setting."
@@ -400,28 +413,30 @@ class Reason(StrEnum):
     )
     LEFT_OUTSIDE = _warning(
         "LeftOutside",
-        "pic:namespaces does not list the namespace of a host that pic exposes.",
+        "pic has exposed a host of a namespace that pic:namespaces no longer lists. The host"
+        " stays online until you approve its removal.",
         lambda: (
-            f"Add the namespace to {wording.setting('namespaces')}. To give the host up, approve"
-            f" its removal. {wording.command('status')} shows the command."
+            f"Add the namespace to {wording.setting('namespaces')}. To remove the host, approve"
+            f" that change. {wording.command('status')} shows the command."
         ),
         Fate.HELD,
     )
     LOGIN_SKIPPED = _warning(
         "LoginSkipped",
-        "The host has a login, but an `allow` rule that pic did not set lets visitors skip it."
-        " Every run repeats this warning, and creates no Event. A watcher raises an alarm instead.",
+        "The host has a login, but someone has added an `allow` rule in Pangolin that lets"
+        " visitors skip the login. Every run repeats this warning, without an Event. A watcher"
+        " reports it with the Event ProtectionNotInForce.",
         "Delete the rule in Pangolin's dashboard. To keep a rule for one path or range, add it to"
         " the annotation pangolin.ingress.k8s.io/rules.",
     )
     MISSPELT_OBJECT = _warning(
         "MisspeltObject",
-        "An object in the files looks like a misspelt Ingress, Service or other kind that pic"
-        " reads.",
-        "Correct the kind, the apiVersion or the key that the message names. Until then the plan"
-        " lacks the object, or everything below that key, such as a login. If one of pic's access"
-        " annotations is affected, existing hosts change only to gain protection, and new hosts are"
-        " not exposed.",
+        "An object in the manifest files looks like a misspelt Ingress, Service or other kind"
+        " that pic reads.",
+        "Correct the kind, the apiVersion or the key that the message names. Until then pic does"
+        " not see the object, or what is below the misspelt key. If that hides one of pic's access"
+        " annotations, pic refuses new hosts of the Ingress, and changes its existing hosts only"
+        " to add protection.",
     )
     NAMESPACE_ASSUMED = _normal(
         "NamespaceAssumed",
@@ -439,20 +454,19 @@ class Reason(StrEnum):
     )
     NOT_IN_FILES = _normal(
         "NotInFiles",
-        "An Ingress refers to an object that is not in the files of an offline plan, although the"
-        " files have other objects of that kind. The object may exist in the cluster, so pic"
-        " continues without it.",
-        "Nothing, if the object exists in the cluster. Otherwise add it to the files. If the"
-        " files hold everything, pass --complete, which makes a missing object an error of the"
-        " Ingress. If the files create the object's namespace, the Ingress also gets"
-        " BackendNotFound or TunnelNotFound, but its host is still planned.",
+        "pic is reading manifest files, and an Ingress refers to an object that they lack, such"
+        " as a Service. The files do have other objects of that kind. pic assumes that the missing"
+        " object exists in the cluster.",
+        "Nothing, if the object exists in the cluster. Otherwise add it to the files. If your"
+        " files should have every object, pass --complete, and pic treats an Ingress with a"
+        " missing object as broken.",
     )
     NOT_RENDERED = _normal(
         "NotRendered",
-        "The files contain something whose effect on hosts pic cannot show, such as a patch, a"
-        " HelmRelease, a values file or a variable without a value. If a branch changes it, the"
-        " change is not reviewed, and --expect-no-changes fails. That is a warning, unless only"
-        " the version of a chart changes.",
+        "The manifest files contain something whose effect on hosts pic cannot work out, such as"
+        " a patch, a HelmRelease, a values file or a variable without a value. If a branch changes"
+        " such a file, pic's review cannot show the effect, and --expect-no-changes fails. The"
+        " notice is then a warning, unless only the version of a chart changes.",
         lambda: (
             "Render both branches with --render or --render-command. If the file is not applied,"
             f" leave it out with --exclude. See {wording.command('help')}"
@@ -461,13 +475,13 @@ class Reason(StrEnum):
     )
     NO_HOSTS = _warning(
         "NoHosts",
-        "The Ingress requests DNS records but has no usable host.",
+        "The Ingress asks for records in Pi-hole, but has no usable host name.",
         "Set the host of a rule, or list hosts in the annotation pihole.io/hosts.",
     )
     NO_LONGER_OURS = _warning(
         "NoLongerOurs",
-        "Someone changed the labels of an object that pic created, and no Ingress asks for its"
-        " host.",
+        "Someone changed the labels of a PangolinResource that pic created, and no Ingress asks"
+        " for its host. pic no longer manages the object.",
         "Nothing, if another stack has taken over the object. Otherwise delete it with kubectl if"
         " nothing needs it. Until then its host stays exposed.",
     )
@@ -485,19 +499,21 @@ class Reason(StrEnum):
     OBJECT_IGNORED = _normal(
         "ObjectIgnored",
         "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways,"
-        " but pic does not use it. The notice is a warning if pic takes no hosts from that kind,"
-        " such as an IngressRoute or a TLSRoute, or if the class is missing or looks misspelt."
-        " It is only a remark if the object may be meant"
-        " for another stack, such as an Ingress of another class.",
-        "Give an Ingress a class of pic, and attach a route to one of pic's Gateways. For"
-        " another kind, write an Ingress or an HTTPRoute, and move the annotations there. For a"
-        " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"
-        " annotations, or set the annotation pangolin.ingress.k8s.io/enabled to false.",
+        " but pic exposes nothing for it. The notice is a warning if pic does not expose that"
+        " kind, such as an IngressRoute or a TLSRoute, or if the class is missing or looks"
+        " misspelt. It is a remark if the object may be meant for another stack, such as an"
+        " Ingress of another class.",
+        "Give an Ingress a class that pic handles, such as pangolin, or attach an HTTPRoute to a"
+        " Gateway of pic. For another kind, write an Ingress or an HTTPRoute, and move the"
+        " annotations there. For a TCP or UDP port, annotate the Service. If the object is not"
+        " meant for pic, remove pic's annotations, or set the annotation"
+        " pangolin.ingress.k8s.io/enabled to false.",
     )
     OPENED_UNAPPROVED = _warning(
         "OpenedUnapproved",
-        "The host loses a protection, and pic does not hold that change, because pic:tenants is"
-        " one and pic:maxWeakened is not set.",
+        "The host loses a protection, such as its login, and pic deploys that without your"
+        " approval. That happens because pic:tenants has the value `one`, and pic:maxWeakened is"
+        " not set.",
         lambda: (
             "If that was a mistake, restore the annotation. To have such changes held, set"
             f" {wording.setting('maxWeakened')} to 0. To allow them without this warning, set it"
@@ -506,14 +522,14 @@ class Reason(StrEnum):
     )
     ORGANIZATION_NOT_FOUND = _warning(
         "OrganizationNotFound",
-        "The organisation of the tunnel does not exist.",
-        "Create the PangolinOrganization, or correct organizationRef in the tunnel.",
+        "The PangolinTunnel of the host names a PangolinOrganization that does not exist.",
+        "Create the PangolinOrganization, or correct organizationRef in the PangolinTunnel.",
         Fate.HELD,
     )
     PATHS_MAY_MIX = _warning(
         "PathsMayMix",
-        "The host has paths with different backends. Some operators ignore paths and send every "
-        "request to any of the backends.",
+        "The host has paths with different backends. Some Pangolin operators ignore paths, so a"
+        " request for /shop may reach the backend of /admin.",
         lambda: (
             f"Check that your operator routes by path. Then set {wording.setting('pathRouting')}"
             " to trusted. If it does not, give each backend its own host."
@@ -521,29 +537,29 @@ class Reason(StrEnum):
     )
     PATH_KEY_COLLISION = _warning(
         "PathKeyCollision",
-        "Several long paths of the host begin alike. Pangolin names their routes by the first "
-        "characters, and serves only one of them.",
+        "Several long paths of the host begin with the same characters. Pangolin tells paths"
+        " apart only by their beginning, so it serves only one of them.",
         "Make the paths differ nearer to their beginning, or use the target pangolin-api, which"
         " tells them apart.",
     )
     PATH_PATTERN = _normal(
         "PathPattern",
-        "A path uses the pattern syntax of another controller. `/*` at the end of an"
-        " ImplementationSpecific path matches all paths below it. Any other pattern matches only"
-        " its literal text, so pic warns about it.",
-        'For a pattern, set the annotation pangolin.ingress.k8s.io/path-regex to "true" and the'
-        " path type to ImplementationSpecific.",
+        "A path looks like a pattern of another ingress controller. With the path type"
+        " ImplementationSpecific, `/docs/*` matches all paths below /docs. Any other pattern, such"
+        " as `/v[0-9]`, matches only that literal text, and the notice is then a warning.",
+        "To use a regular expression, set the annotation pangolin.ingress.k8s.io/path-regex to"
+        ' "true" and the path type to ImplementationSpecific.',
     )
     PATH_RULE_EVADABLE = _warning(
         "PathRuleEvadable",
         "The host has no login, and only the rule `deny path /*` keeps strangers out. Pangolin"
-        " skips that rule for a path of more than 100 segments.",
+        " skips that rule for a path of more than 100 segments, so such a request gets in.",
         "Add the rules `deny cidr 0.0.0.0/0` and `deny cidr ::/0` below it.",
     )
     PATH_TOO_LONG = _warning(
         "PathTooLong",
-        "Several paths are so long that they have the same priority, so their order is not "
-        "defined.",
+        "Several paths of the host are so long that they get the same priority in Pangolin. If a"
+        " request matches more than one of them, either may answer.",
         "Shorten the paths.",
     )
     PIHOLE_UNREADABLE = _warning(
@@ -553,36 +569,39 @@ class Reason(StrEnum):
     )
     POLICIES_UNREAD = _warning(
         "PoliciesUnread",
-        "pic may not list a kind that the cluster has, such as SecurityPolicy or IngressRoute, or "
-        "a snapshot file lacks it. So pic cannot tell what protects a host in the cluster.",
-        "Grant the permissions that the message names, as the current roles of pic do. Write a "
-        "snapshot file again.",
+        "pic is not allowed to list a kind of object that the cluster has, such as SecurityPolicy"
+        " or IngressRoute, or a snapshot file lacks that kind. So pic cannot see how your ingress"
+        " controller or Gateway protects a host.",
+        "Grant the permissions that the message names, for example by applying pic's roles again."
+        " If you use a snapshot file, write a new one.",
     )
     PORT_NOT_ALLOWED = _warning(
         "PortNotAllowed",
-        "The setting pic:portPolicy does not allow the public port in this namespace. A port has "
-        "no login, so by default no namespace may take one.",
+        "The setting pic:portPolicy does not allow this namespace to open the TCP or UDP port. A"
+        " port has no login, so by default no namespace may open one.",
         "Use a port that the policy allows, or ask the platform team to extend the policy.",
         Fate.DELETED,
     )
     PROXY_LOGIN_LOST = _warning(
         "ProxyLoginLost",
-        "A route has lost a login, or another filter that is not harmless, at the ingress"
-        " controller or Gateway. Pangolin lets strangers in, so pic status fails until this is"
-        " settled.",
-        "Restore the filter, add a login in Pangolin, or approve the digest in the message.",
+        "At your ingress controller or Gateway, a route of the host has lost its login, or a"
+        " plugin or other filter that may have protected it. The host is public in Pangolin, so"
+        " strangers may now reach that route. pic status fails until you act.",
+        "Restore the filter, or add a login in Pangolin. If the route should be public, approve"
+        " the digest in the message.",
     )
     PROTECTION_UNSUPPORTED = _warning(
         "ProtectionUnsupported",
-        "The Ingress asks for protection that the target does not support, or that a port or a"
-        " private host cannot have. The notice also appears while a public host stays open"
-        " because its protection cannot be set yet.",
+        "The Ingress asks for a protection that pic cannot set. For example, a Pangolin operator"
+        " does not support sso-roles, and a TCP port cannot have a login. If the host is already"
+        " public, it stays open until pic can set the protection.",
         "Do what the message says. pic does not expose a new host without its protection.",
         Fate.HELD,
     )
     RECORD_CONFLICT = _warning(
         "RecordConflict",
-        "Pi-hole has a record for the host with another address, which this stack did not create.",
+        "Pi-hole already has a record for the host with another address, and this stack did not"
+        " create that record.",
         lambda: (
             f"Remove that record in Pi-hole, or set {wording.setting('piholeTakeOver')} to let pic"
             " replace it. Until then the record stays unchanged."
@@ -591,16 +610,15 @@ class Reason(StrEnum):
     RECORD_EXISTS = _normal(
         "RecordExists",
         "Pi-hole already has the requested record, which this stack did not create.",
-        "Usually nothing. The record stays unchanged, even when the Ingress is deleted. To get it"
-        " back after a rebuild, see docs/state.md#a-new-cluster.",
+        "Usually nothing. The record stays, even when the Ingress is deleted. If pic created the"
+        " record before you rebuilt the cluster, see docs/state.md#a-new-cluster.",
     )
     RECORD_LEFT = _warning(
         "RecordLeft",
-        "A DNS record has the marker of this stack, and no Ingress of this stack asks for it."
-        " Another stack with the same pic:stackId also has the record, so pic does not delete"
-        " it.",
-        "Nothing, if another stack needs the record. If that stack no longer exists, delete its"
-        " register. See docs/pihole.md.",
+        "No Ingress of this stack asks for a record in Pi-hole any more. pic does not delete the"
+        " record, because another stack with the same pic:stackId also has it.",
+        "Nothing, if the other stack needs the record. If that stack no longer exists, delete the"
+        " ConfigMaps of its register. See docs/pihole.md.",
     )
     RECORD_LINE_EDITED = _warning(
         "RecordLineEdited",
@@ -620,8 +638,8 @@ class Reason(StrEnum):
     )
     RECORD_TAKEN_OVER = _normal(
         "RecordTakenOver",
-        "pic:piholeTakeOver lets pic replace a record with another address, which pic did not"
-        " create.",
+        "Pi-hole has a record for the host with another address, which this stack did not create."
+        " pic replaces that record, because pic:piholeTakeOver allows it.",
         lambda: (
             "Nothing, if you want that. Otherwise remove the annotation pihole.io/register from"
             f" the Ingress, or unset {wording.setting('piholeTakeOver')}."
@@ -637,7 +655,8 @@ class Reason(StrEnum):
     )
     REF_NOT_PERMITTED = _warning(
         "RefNotPermitted",
-        "A rule of the route uses a Service of another namespace, and no ReferenceGrant allows it.",
+        "A rule of the HTTPRoute uses a Service of another namespace, and no ReferenceGrant"
+        " allows it.",
         "Create a ReferenceGrant in the namespace of the Service, or remove the rule.",
         Fate.HELD,
     )
@@ -649,15 +668,17 @@ class Reason(StrEnum):
     )
     REGISTER_FULL = _warning(
         "RegisterFull",
-        "The part of the register that stores this host has no room for the host, or for its"
-        " change. The namespaces that use the most room are the first to wait.",
+        "The register is the set of ConfigMaps in which pic records its hosts. The ConfigMap for"
+        " this host has no room for a new host or a larger entry. This affects the namespaces that"
+        " use the most room first.",
         "Shorten the lists of rules, roles and users in the namespace, remove hosts, or divide"
         " the namespaces among several stacks. A removed host frees its room when pic forgets it.",
         Fate.HELD,
     )
     REGISTER_MISSING = _warning(
         "RegisterMissing",
-        "pic has no register, so it decides who owns a host from the live hosts alone.",
+        "pic cannot find or read its register, the ConfigMaps that record which namespace owns"
+        " which host. So pic infers each owner from the hosts that exist now.",
         lambda: (
             f"{wording.sentence(Init('registerNamespace'))}, give pic access to the ConfigMaps"
             " that the message names, or find out who deleted them."
@@ -665,10 +686,11 @@ class Reason(StrEnum):
     )
     REGISTER_STALE = _warning(
         "RegisterStale",
-        "A part of the register is older than the last deployment, or someone edited it.",
-        "Nothing, if you restored a backup. pic completes the register, and keeps the stricter"
-        " protection where values differ. Otherwise find out who may write ConfigMaps in the"
-        " register's namespace.",
+        "A ConfigMap of pic's register is older than the last deployment, or someone has edited"
+        " it.",
+        "Nothing, if you restored a backup. pic repairs the register from its copy in Pulumi's"
+        " state, and keeps the stricter protection where the two differ. Otherwise find out who"
+        " may write ConfigMaps in the register's namespace.",
     )
     RESOURCE_BACKEND = _warning(
         "ResourceBackend",
@@ -678,24 +700,26 @@ class Reason(StrEnum):
     )
     RESOURCE_TAKEN_OVER = _normal(
         "ResourceTakenOver",
-        "pic takes over a resource that already exists in Pangolin. Either pic:takeOver names the"
-        " host, or pic:targets has both pangolin and pangolin-api while you migrate.",
+        "pic begins to manage a resource that already exists in Pangolin. Either pic:takeOver"
+        " names the host, or you are moving from a Pangolin operator, and pic:targets has both"
+        " pangolin and pangolin-api.",
         lambda: (
-            "Check the changes of the host in the review. Afterwards, remove the host from"
-            f" {wording.setting('takeOver')}. If you are migrating, remove pangolin from"
-            f" {wording.setting('targets')} once all hosts have moved (docs/migrating.md)."
+            "Read what pic would change on the host. After the deployment, remove the host from"
+            f" {wording.setting('takeOver')}. If you are moving from an operator, remove pangolin"
+            f" from {wording.setting('targets')} once all hosts have moved (docs/operator.md)."
         ),
     )
     ROUTE_NOT_ATTACHED = _warning(
         "RouteNotAttached",
-        "The route names a Gateway of pic:gateways, but no listener serves its host now.",
+        "The HTTPRoute names a Gateway of pic:gateways, but no listener of that Gateway serves"
+        " its host now.",
         "The message says why the Gateway does not admit the route. See docs/gateway-api.md.",
         Fate.HELD,
     )
     ROUTE_UNSUPPORTED = _warning(
         "RouteUnsupported",
-        "Pangolin does not support a rule of the route. pic never exposes a host without one of"
-        " its rules, because that rule may protect a path.",
+        "Pangolin does not support a rule of the HTTPRoute. pic does not expose the host with"
+        " only the other rules, because the missing rule may protect a path.",
         lambda: (
             "Change the field that the message names. Or set target: gateway in"
             f" {wording.setting('gateways')}, so that the Gateway applies the rules."
@@ -704,58 +728,63 @@ class Reason(StrEnum):
     )
     RULE_CONFLICT = _warning(
         "RuleConflict",
-        "The sources of a host, or a route and its Gateway, have lists of rules that together"
-        " refuse every visitor. pic does not expose a new host, and blocks a live one. pic status"
-        " fails until this is settled.",
-        "Give them the same list, or let all but one have only deny rules.",
+        "The Ingresses or routes of one host, or a route and its Gateway, have different lists in"
+        " the annotation rules. Together, those lists would admit no visitor. pic refuses a new"
+        " host, and blocks a host that is already exposed. pic status fails until you change the"
+        " lists.",
+        "Use the same list everywhere. Or keep one list as it is, and leave only `deny` rules in"
+        " the others.",
     )
     SCHEME_GUESS = _normal(
         "SchemeGuess",
-        "The port of a Service is 443 or has the name https, but nothing says that it speaks "
-        "HTTPS, so pic uses http.",
+        "The port of a Service has the number 443 or the name https. No annotation or appProtocol"
+        " says that it speaks HTTPS, so Pangolin connects to it with plain HTTP.",
         "If it speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or"
         " appProtocol of the Service port, to https.",
     )
     SECRET_UNREAD = _normal(
         "SecretUnread",
-        "A review does not read Secrets, or is not allowed to. It shows a new password, PIN or"
-        " basic authentication as if its Secret were usable.",
-        "Nothing. The deployment reads the Secret, and never exposes a new host without its"
-        " authentication method.",
+        "pic is only showing changes, and has not read the Secret for a new password, PIN or"
+        " basic authentication. The report assumes that the Secret is usable.",
+        "Nothing. The deployment reads the Secret, and refuses a new host if the Secret is"
+        " unusable.",
     )
     SECRET_UNUSABLE = _warning(
         "SecretUnusable",
         "The Secret for a password, a PIN or basic authentication cannot be used. It is missing,"
-        " lacks pic's label or the expected key, has a value that Pangolin refuses, or pic may"
-        " not read it. A plan from files also warns if the files have the Secret under another"
-        " name, such as after kustomize has added a hash. That plan assumes that the Secret is"
-        " usable.",
+        " lacks pic's label or the expected key, has a value that Pangolin refuses, or pic may not"
+        " read it. If pic reads manifest files, it also warns if they have the Secret under"
+        " another name, such as with kustomize's hash at the end. That report still assumes that"
+        " the Secret is usable.",
         "Correct what the message names. Until then a new host is not exposed, and an existing"
         " host keeps its current login. An existing host without a login stays open.",
         Fate.HELD,
     )
     SETTING_CHANGED = _normal(
         "SettingChanged",
-        "The settings differ between the two sides of an offline review. It is a warning, and"
-        " makes --expect-no-changes fail, if the setting chooses a server, takes over hosts or"
-        " changes what needs an approval.",
+        "The branch that pic reviews changes one of pic's own settings. If that setting chooses a"
+        " server, takes over hosts or changes what needs an approval, the notice is a warning, and"
+        " --expect-no-changes fails.",
         "Review the setting itself. The report shows only what it does to the hosts in the files.",
     )
     SETTING_DIFFERS = _warning(
         "SettingDiffers",
-        "An environment variable and the stack have different values for a setting. The value of "
-        "the stack is used.",
+        "An environment variable and the stack file have different values for a setting. pic uses"
+        " the value in the stack file.",
         "Remove one of the two, or give both the same value.",
     )
     SHARED_UNAPPROVED = _warning(
         "SharedUnapproved",
-        "The ingress controller or Gateway of a host serves a route there that has not agreed, or"
-        " a new route with an unknown filter. pic status fails until this is settled.",
-        "Remove the host from one of the routes, or approve the digest in the message.",
+        "The host leads to your ingress controller or Gateway, which serves a further route on"
+        " that host. That route has not opted in to being exposed, or is new and has a filter that"
+        " pic does not know. Visitors can reach the route already. pic status fails until you act.",
+        "Move that route to another host. If visitors may reach the route, approve the digest in"
+        " the message.",
     )
     SINGLE_TARGET_ONLY = _warning(
         "SingleTargetOnly",
-        "The installed CRD allows one target per host, so the other paths are left out.",
+        "The installed Pangolin operator allows only one backend for each host, so pic leaves the"
+        " other paths out.",
         "Upgrade the Pangolin operator, or give each path its own host.",
     )
     SOLVER_IGNORED = _normal(
@@ -776,16 +805,17 @@ class Reason(StrEnum):
     )
     STACK_REBUILT = _warning(
         "StackRebuilt",
-        "Pangolin or Pi-hole has hosts or DNS records that this stack may have created under"
-        " another id, or in another cluster.",
+        "Pangolin or Pi-hole has hosts or DNS records that look like this stack's, but have"
+        " another stack id or come from another cluster. That is usual after you rebuild a"
+        " cluster.",
         "If the old cluster is gone, change the settings that the message names. If it still runs"
         " pic, change nothing, because both stacks would then manage the same hosts.",
     )
     STALE_ADDRESS = _warning(
         "StaleAddress",
-        "The Ingress has a class of pic, but its status has an address that pic has not written."
-        " An ingress controller leaves its address behind when an Ingress gets another class."
-        " Tools such as external-dns go on publishing that address.",
+        "The status of the Ingress has an address that pic has not written, probably that of the"
+        " ingress controller which served it before. Tools such as external-dns go on publishing"
+        " that old address.",
         lambda: (
             "Clear the status with the command in the message. With"
             f" {wording.setting('ingressStatus')}, the next run then writes the address of"
@@ -794,9 +824,11 @@ class Reason(StrEnum):
     )
     TARGET_CANNOT = _warning(
         "TargetCannot",
-        "The Ingress asks for something that the target cannot do, or does only in part.",
-        "Do what the message says, or remove the annotation. pic exposes the host without the"
-        " feature. A host that needs a TLS server name to reach its Gateway is kept as it is.",
+        "The Ingress asks for a feature that pic cannot set, or can set only in part. For"
+        " example, a Pangolin operator has no health checks.",
+        "Do what the message says, or remove the annotation. Usually pic exposes the host without"
+        " the feature. If Pangolin could not reach the host's Gateway without the feature, the"
+        " host stays as it is.",
     )
     TOO_MANY_HOSTS = _warning(
         "TooManyHosts",
@@ -810,59 +842,65 @@ class Reason(StrEnum):
     )
     TUNNEL_FILTERED = _normal(
         "TunnelFiltered",
-        "Pangolin protects the host, and an address allow list at the proxy applies to the tunnel"
-        " too. This is a warning if the list has no range that pods usually have, or if the proxy"
-        " requires a client certificate.",
-        "Make sure that the list admits the address of the tunnel's pod. Remove the requirement of"
-        " a certificate.",
+        "Pangolin protects the host, and your ingress controller or Gateway has an address allow"
+        " list for it too. That list sees only the address of newt, Pangolin's tunnel client. The"
+        " notice is a warning if the list seems to exclude the addresses of pods, or if a client"
+        " certificate is required, because then no visitor gets through.",
+        "Make sure that the list admits the address of newt's pod, and require no client"
+        " certificate.",
     )
     TUNNEL_NOT_FOUND = _warning(
         "TunnelNotFound",
-        "The tunnel or site does not exist, its name is ambiguous, or the namespace of the"
-        " Ingress may not use it. The notice also appears if the kind of a site does not suit the"
-        " host. WireGuard sites never work, and a private host needs a newt site.",
+        "The site that the host should use does not exist, its name is ambiguous, or the"
+        " namespace of the Ingress may not use it. Or the site is of the wrong kind. WireGuard"
+        " sites never work, and a private host needs a newt site.",
         lambda: (
-            "Correct the name. With the target pangolin-api, name a site of the kind newt. With"
-            f" the target pangolin, create the tunnel, or set {wording.setting('tunnelNamespace')}"
+            "Correct the name, and use a site of the kind newt. With a Pangolin operator, create"
+            f" the PangolinTunnel, or name its namespace in {wording.setting('tunnelNamespace')}"
             f" or {wording.setting('tunnelNamespaces')}."
         ),
         Fate.HELD,
     )
     TUNNEL_NOT_READY = _normal(
         "TunnelNotReady",
-        "The tunnel exists, but it is not ready, or its site is offline.",
-        "Nothing, if the tunnel is still starting. Otherwise look at its status. pic still"
-        " deploys its hosts.",
+        "The site of the host exists, but is offline. With a Pangolin operator, the"
+        " PangolinTunnel is not ready.",
+        "Nothing, if newt is still starting. Otherwise read newt's log, or the status of the"
+        " PangolinTunnel. pic still deploys the hosts of that site.",
     )
     UNKNOWN_ANNOTATION = _warning(
         "UnknownAnnotation",
         "An annotation has pic's prefix, or looks like one of pic's annotations, but pic does not"
         " know it. The notice also appears if one of pic's annotations lacks its prefix, or is"
-        " written as a label. If the annotation may ask for protection, no new host becomes public."
-        " The message says what happens to existing hosts.",
+        " written as a label. If the name suggests a protection, such as `sso-roles` without its"
+        " prefix, pic exposes no new host of the Ingress as public. The message says what happens"
+        " to existing hosts.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
     UNKNOWN_FILTER = _warning(
         "UnknownFilter",
-        "The ingress controller or Gateway applies an external check, or a plugin, snippet, policy"
-        " or annotation that pic does not know. Or pic cannot read the policies of that proxy at"
-        " all. Whatever trusts local addresses there trusts every visitor of the tunnel.",
+        "Your ingress controller or Gateway applies something to the host that pic cannot judge,"
+        " such as forwardAuth, a plugin or a snippet. Or pic cannot read the policies of that kind"
+        " of controller at all. Every visitor arrives there from a local address, so a filter that"
+        " trusts local addresses lets the whole internet in.",
         lambda: (
-            f"Check it, and add it to trusted in {wording.setting('controllers')} or"
-            f" {wording.setting('gateways')}. Or add a login."
+            "Add a login in Pangolin. Or check that the filter does not trust local addresses, and"
+            f" list it under `trusted` in {wording.setting('controllers')} or"
+            f" {wording.setting('gateways')}."
         ),
     )
     UNSUPPORTED_PROTOCOL = _warning(
         "UnsupportedProtocol",
-        "The port of the Service speaks HTTP/2 without TLS, as gRPC does. The operator cannot "
-        "forward that.",
+        "The port of the Service speaks HTTP/2 without TLS, as gRPC does. A Pangolin operator"
+        " cannot forward that.",
         "Offer HTTP or HTTPS on a port, or set the annotation"
         " pangolin.ingress.k8s.io/backend-scheme.",
         Fate.HELD,
     )
     UNTRACKED_ORPHAN = _warning(
         "UntrackedOrphan",
-        "pic created an object that no Ingress asks for any more, and that Pulumi's state does not"
-        " have. The state may be new, or a run may have ended before it saved the state.",
+        "A host or a DNS record that pic created still exists, although no Ingress asks for it any"
+        " more, and Pulumi's state does not have it. The state may be new, or a run may have ended"
+        " before it saved the state.",
         _delete_orphan,
     )

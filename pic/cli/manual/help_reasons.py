@@ -9,8 +9,8 @@ from pic.model.reasons import Fate, Level, Reason
 
 _KINDS: Mapping[Level, str] = {Level.WARNING: "warning", Level.NORMAL: "remark"}
 _FATES: Mapping[Fate, str] = {
-    Fate.DELETED: "If this leaves an exposed host without any usable path, pic deletes the host.",
-    Fate.HELD: "If this leaves an exposed host without any usable path, the host stays as it is.",
+    Fate.DELETED: "If an exposed host has no usable path left because of this, pic removes it.",
+    Fate.HELD: "If an exposed host has no usable path left because of this, it stays as it is.",
 }
 
 
@@ -23,13 +23,19 @@ def named(name: str) -> Reason | None:
 
 
 def explained(reason: Reason) -> str:
+    """Return what `pic help REASON` shows."""
+    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", *paragraphs_about(reason)]
+    return "\n\n".join(map(_filled, paragraphs)) + "\n"
+
+
+def paragraphs_about(reason: Reason) -> list[str]:
     """Return the cause of a notice, what it does to a host, and the remedy."""
     advice = reason.advice
-    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", advice.cause]
+    paragraphs = [advice.cause]
     if advice.fate in _FATES:
         paragraphs.append(_FATES[advice.fate])
     paragraphs.append(f"What to do: {advice.remedy}")
-    return "\n\n".join(map(_filled, paragraphs)) + "\n"
+    return paragraphs
 
 
 def listed() -> str:

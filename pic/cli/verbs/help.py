@@ -20,7 +20,7 @@ from pic.report.advice.pages import topic_of_stop
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
 _LINK = re.compile(r"!?\[([^]]+)\]\(([\w./-]*)(#[^)]*)?\)")
-# This topic is no file, because the code has the text of each notice.
+# In a terminal, this topic only lists the reasons, since the whole page is long.
 _NOTICES = "notices"
 
 
@@ -55,7 +55,7 @@ def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
 
 def topics() -> list[str]:
     """Return the topics that a shell offers."""
-    return [*sorted(pages()), _NOTICES, *sorted(reason.value for reason in Reason)]
+    return [*sorted(pages()), *sorted(reason.value for reason in Reason)]
 
 
 def pages() -> dict[str, Path]:
