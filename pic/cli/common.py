@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from pic.cli import renderers
 from pic.cli.verbs import SUMMARIES
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.model import names
@@ -20,6 +20,7 @@ from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
 from pic.settings.kinds import register_namespace
+from pic.settings.stack_file import stacks
 
 if TYPE_CHECKING:
     from pic.cli.component import Chosen
@@ -157,10 +158,25 @@ def load(
         if getattr(options, "manifests", ()) and chosen.config.sources is not None:
             say(options, f"pic uses only the Ingresses that pic.Exposure {chosen.name} lists")
         return chosen.stack, with_log_level(chosen.config)
-    stack = options.stack or (None if offline else stack_config.only_stack(Path.cwd()))
+    stack = options.stack or (None if offline else _only_stack(options))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
     renderers.choose(options, environment, register_namespace(config.settings))
     return stack or "", with_log_level(config)
+
+
+def _only_stack(options: argparse.Namespace) -> str:
+    """Return the project's only stack. Without a project, a user with files needs `--offline`."""
+    try:
+        return stack_config.only_stack(Path.cwd())
+    except SettingsError as error:
+        could_be_offline = hasattr(options, "offline") and getattr(options, "manifests", ())
+        if not could_be_offline or stacks(Path.cwd()):
+            raise
+        advice = (
+            f"to read only {', '.join(map(str, options.manifests))}, add --offline. Without that"
+            f" flag, {wording.command(options.verb)} also reads the cluster of a stack"
+        )
+        raise SettingsError([advice, *error.problems]) from error
 
 
 def _component(

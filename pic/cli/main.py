@@ -23,6 +23,7 @@ from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, Set
 from pic.core.logs import LogFormat
 from pic.core.version import installed_version
 from pic.report.advice import pages
+from pic.report.layout import wrapping
 
 DESCRIPTION = """\
 Expose Kubernetes Ingresses through Pangolin, and in the local DNS of Pi-hole.
@@ -76,7 +77,7 @@ class Parser(argparse.ArgumentParser):
         if self.verb and (flag := re.match(r"unrecognized arguments: .*?(--[\w-]+)", message)):
             if flag[1] == "--dry-run":
                 return f"there is no flag --dry-run. {_dry_run(self.verb)}"
-            known = re.findall(r"^  (?:-\w.*?, )?(--[\w-]+)", self.verb.format_help(), re.MULTILINE)
+            known = _long_flags(self.verb)
             return message + (_as_setting(flag[1], known) or _nearest(flag[1], known))
         return message
 
@@ -133,6 +134,13 @@ def _habit(word: str) -> str:
             return ""
 
 
+def _long_flags(verb: argparse.ArgumentParser) -> list[str]:
+    """Return the long flags that the help of a verb lists. Its text may have colours."""
+    actions = verb._actions  # noqa: SLF001 - argparse has no public name for it
+    listed = (it for it in actions if it.help != argparse.SUPPRESS)
+    return [flag for it in listed for flag in it.option_strings if flag.startswith("--")]
+
+
 def _dry_run(verb: argparse.ArgumentParser) -> str:
     if verb.prog.endswith(" destroy"):
         return f"{verb.prog} lists what it would delete, and waits for your approval"
@@ -141,9 +149,9 @@ def _dry_run(verb: argparse.ArgumentParser) -> str:
 
 def _as_setting(flag: str, known: Sequence[str]) -> str:
     """Return how to pass the setting that an unknown flag names; empty if it names none."""
-    from pic.settings.parse import setting_named  # noqa: PLC0415 - only a wrong flag needs it
+    from pic.settings.parse import setting_meant  # noqa: PLC0415 - only a wrong flag needs it
 
-    key = setting_named(flag) if "--config" in known else ""
+    key = setting_meant(flag) if "--config" in known else ""
     return key and f". pic:{key} is a setting. To set it for this run, use --config {key}=VALUE"
 
 
@@ -231,7 +239,7 @@ def _parse_and_run(words: Sequence[str], environment: Mapping[str, str]) -> int:
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
         codecs.register_error("pic-plain", _plain)
         sys.stdout.reconfigure(errors="pic-plain")
-    logs.configure(_log_format(options.log_format), logs.INFO)
+    logs.configure(_log_format(options.log_format), logs.INFO, wrap=wrapping.of_message)
     code = _run(options, environment)
     # The last line of a log for programs is the error itself (docs/monitoring.md).
     if code and options.verbose and not options.log_format:
@@ -249,7 +257,8 @@ def _report_usage(error: UsageError, words: Sequence[str]) -> int:
     # The flags are not parsed, so the words themselves must say whether to log.
     log_format = next((entry for entry in LogFormat if _selects(entry, words)), None)
     if log_format is None:
-        print(f"{error.usage}{error.prog}: error: {error}", file=sys.stderr)
+        message = wrapping.of_message(f"{error.prog}: error: {error}", logs.columns(sys.stderr))
+        print(f"{error.usage}{message}", file=sys.stderr)
         if "--verbose" in words:
             logs.configure(None, logs.INFO)
             _explain(SettingsError.exit_code)

@@ -4,10 +4,11 @@ import argparse
 import contextlib
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import naming
-from pic.core import wording
+from pic.core import credentials, wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
 from pic.settings.stack_file import short_name, stacks
@@ -101,7 +102,9 @@ def choose(
         if namespace is None:
             namespace = pod_wording.USUAL_NAMESPACE
         renderer = pod_wording.for_pod(renderer, environment, namespace)
-    wording.choose(renderer)
+    variable = credentials.pihole_variable(environment)
+    is_offline = getattr(options, "offline", False)
+    wording.choose(replace(renderer, password_variable=variable, is_offline=is_offline))
 
 
 def _stack_flags(options: argparse.Namespace) -> str:

@@ -1,7 +1,9 @@
 """Says how wide the screen of a user is, and wraps and colours what is printed there."""
 
+import os
 import re
 import shutil
+import sys
 from collections.abc import Mapping
 from typing import TextIO
 
@@ -27,6 +29,16 @@ def is_terminal(stream: TextIO) -> bool:
     try:
         return stream.isatty()
     except ValueError:
+        return False
+
+
+def is_shared() -> bool:
+    """Say whether standard output and standard error reach one reader, as after `2>&1`."""
+    if is_terminal(sys.stdout) and is_terminal(sys.stderr):
+        return True
+    try:
+        return os.path.sameopenfile(sys.stdout.fileno(), sys.stderr.fileno())
+    except (OSError, ValueError):
         return False
 
 

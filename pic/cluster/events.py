@@ -40,7 +40,7 @@ def warn(transport: Transport, warning: EventText, since: str = "") -> None:
         StatusError: The API server answered with an error status other than a conflict.
         ClusterError: No answer arrived.
     """
-    body = _body(Level.WARNING, warning.reason, warning.message)
+    body = _body(Level.WARNING, warning.reason, warning.text)
     try:
         _create(transport, warning.ingress, body, warning.digest + re.sub(r"\D", "", since))
     except StatusError as error:

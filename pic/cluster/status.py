@@ -83,7 +83,7 @@ class StatusRow(HostOrPort):
     def caveat(self) -> str:
         """What limits its state and its access; empty if pic has read all of it just now."""
         if self.is_remembered:
-            return f"remembered from {duration(self.age)} ago" if self.age else "remembered"
+            return f"last read in full {duration(self.age)} ago" if self.age else "remembered"
         caveats = [f"read {duration(self.age)} ago"] if self.age else []
         if any(it.basis is Basis.UNKNOWN for it in self.knowledge.values()):
             caveats.append("partly unreadable")

@@ -25,6 +25,13 @@ def is_given(variable: str, environment: Mapping[str, str]) -> bool:
     return bool(environment.get(variable) or file_of(variable, environment))
 
 
+def pihole_variable(environment: Mapping[str, str]) -> str:
+    """Return which of its two variables has the password of Pi-hole; the usual one for neither."""
+    if environment.get(PIHOLE_TOKEN) and not is_given(PIHOLE_PASSWORD, environment):
+        return PIHOLE_TOKEN
+    return PIHOLE_PASSWORD
+
+
 def read(variable: str, environment: Mapping[str, str]) -> str:
     """Return the content of the file if one is named, and otherwise the variable.
 

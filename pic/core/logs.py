@@ -31,6 +31,8 @@ _URLLIB3 = logging.getLogger("urllib3")
 Field: TypeAlias = str | int
 Log: TypeAlias = Callable[..., None]
 """Logs one line: its level, its message, and its fields."""
+Wrap: TypeAlias = Callable[[str, int], str]
+"""Breaks a message for a number of columns, and leaves it as it is for 0."""
 
 
 class LogFormat(StrEnum):
@@ -40,7 +42,9 @@ class LogFormat(StrEnum):
     JSON = "json"
 
 
-def configure(form: LogFormat | None, level: int, stream: TextIO | None = None) -> None:
+def configure(
+    form: LogFormat | None, level: int, stream: TextIO | None = None, *, wrap: Wrap | None = None
+) -> None:
     """Send every log line of this process to one stream, in one form.
 
     This includes the lines of libraries, from level WARNING up.
@@ -49,8 +53,10 @@ def configure(form: LogFormat | None, level: int, stream: TextIO | None = None) 
         form: None writes plain lines for a user.
         level: The lowest level of pic's own lines, such as `logging.INFO`.
         stream: None writes to standard error.
+        wrap: Fits the plain lines to the terminal of the stream.
     """
     handler = _Handler(stream or sys.stderr)
+    handler.wrap = None if form else wrap
     handler.setFormatter(_formatter(form))
     # The root logger gets the handler, so that lines of libraries have the same form. A second call
     # replaces the handler of the first one, and handlers of others, such as a test runner, stay.
@@ -97,6 +103,12 @@ class _Handler(logging.StreamHandler[TextIO]):
     # A pipe such as `pic up 2>&1 | head` closes the stream in the middle of a deployment.
 
     _shown = ""
+    wrap: Wrap | None = None
+
+    def format(self, record: logging.LogRecord) -> str:
+        """Return a line, which only a terminal gets in several rows."""
+        line = super().format(record)
+        return self.wrap(line, columns(self.stream)) if self.wrap else line
 
     def show(self, text: str) -> bool:
         """Replace the progress line, and say whether the stream is a terminal of a user."""
@@ -104,7 +116,8 @@ class _Handler(logging.StreamHandler[TextIO]):
         try:
             if not (isinstance(self.formatter, _Plain) and self.stream.isatty()):
                 return False
-            line = text and _shortened(f"{visible(text)} …", _columns(self.stream) - 1)
+            width = columns(self.stream) or _USUAL_COLUMNS
+            line = text and _shortened(f"{visible(text)} …", width - 1)
             if line != self._shown:
                 # Spaces erase the old line also on a terminal that knows no escape sequences.
                 self.stream.write(f"\r{' ' * len(self._shown)}\r" * bool(self._shown) + line)
@@ -126,10 +139,11 @@ class _Handler(logging.StreamHandler[TextIO]):
         """Drop the line instead of printing a traceback."""
 
 
-def _columns(stream: TextIO) -> int:
+def columns(stream: TextIO) -> int:
+    """Return the width of the terminal of a stream; 0 if it has none, or that does not say."""
     with contextlib.suppress(OSError, ValueError):
-        return os.get_terminal_size(stream.fileno()).columns or _USUAL_COLUMNS
-    return _USUAL_COLUMNS
+        return os.get_terminal_size(stream.fileno()).columns
+    return 0
 
 
 def _shortened(line: str, width: int) -> str:

@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import ClassVar, Self, assert_never
 
+from pic.core import credentials
 from pic.core.remedies import (
     Adopt,
     Approve,
@@ -48,6 +49,8 @@ class Renderer:
     Attributes:
         program: The name by which the user has started pic.
         stack_flags: The flags with which the user has named the stack, such as `--stack prod`.
+        password_variable: The variable in which the user has given the password of Pi-hole.
+        is_offline: Whether the run reads only files, and so may have no settings at all.
         is_component: Whether the user has a `pic.Exposure`, and so no stack file and no `pic up`.
     """
 
@@ -55,6 +58,8 @@ class Renderer:
 
     program: str = "pic"
     stack_flags: str = ""
+    password_variable: str = credentials.PIHOLE_PASSWORD
+    is_offline: bool = False
 
     def for_stack(self, stack: str) -> Self:
         """Return a renderer that names the stack, even if the user has not."""
@@ -72,7 +77,13 @@ class Renderer:
 
     def pihole_password(self) -> str:
         """Return where the user keeps the password of Pi-hole."""
-        return "PIHOLE_PASSWORD"
+        return self.password_variable
+
+    def choose_api(self) -> str:
+        """Return the clause that advises the Integration API in place of an operator."""
+        if self.is_offline:
+            return "plan for the Integration API with --config targets=pangolin-api"
+        return "use the target pangolin-api"
 
     def command(self, verb: str, arguments: str = "") -> str:
         """Return a command line of pic."""
@@ -186,6 +197,12 @@ def api_key() -> str:
 def pihole_password() -> str:
     """Return the place of Pi-hole's password, such as `PIHOLE_PASSWORD`."""
     return _renderer.pihole_password()
+
+
+def choose_api(*, begins_sentence: bool = False) -> str:
+    """Return how to leave the operator, such as `use the target pangolin-api`."""
+    clause = _renderer.choose_api()
+    return clause[0].upper() + clause[1:] if begins_sentence else clause
 
 
 def command(verb: str, arguments: str = "") -> str:

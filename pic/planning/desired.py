@@ -86,6 +86,8 @@ class Desired:
         removal_reasons: Why live objects of this stack are not desired, by namespace and name, and
             DNS records, by host and family.
         widening_reasons: Which sources no longer ask for the login or the block of a host, by host.
+        unclear_protection: The source with a key that may ask for protection and that pic does
+            not apply, and the words for that key, by host.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -112,6 +114,7 @@ class Desired:
     requested_access: Mapping[Key, RequestedAccess] = field(default_factory=dict)
     removal_reasons: Mapping[Key, Cause] = field(default_factory=dict)
     widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
+    unclear_protection: Mapping[str, tuple[Ref, str]] = field(default_factory=dict)
 
     def __or__(self, other: "Desired") -> "Desired":
         """Return the desired state of two targets together.

@@ -6,14 +6,15 @@ outputs of the stack record the digests, so that a later run reports only what i
 
 import hashlib
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import field
 
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import offered
 from pic.core.text import shortened, visible
 from pic.model.ingress import Ingress, Owner
-from pic.model.notices import Level, Notice, Reason
+from pic.model.notices import Held, Level, Notice, Reason
 from pic.report.layout import shares
 
 # A plain `pulumi up` sends a request to the API server for each of these in every run.
@@ -29,12 +30,21 @@ class EventText:
 
     Attributes:
         offers: The digests that its notices offer, if each of them offers one.
+        approval: How to approve the held change that it is about. It is no part of `digest`,
+            because each way to run words it differently.
     """
 
     ingress: Owner
     reason: str
     message: str
     offers: tuple[str, ...] = ()
+    approval: str = field(default="", compare=False)
+
+    @property
+    def text(self) -> str:
+        """What the Event says."""
+        end = f". To approve: {self.approval}" if self.approval else ""
+        return shortened(self.message + end, MAX_MESSAGE)
 
     @property
     def digest(self) -> str:
@@ -45,7 +55,9 @@ class EventText:
         return hashlib.sha256(text.encode()).hexdigest()[:DIGEST_LENGTH]
 
 
-def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[EventText, ...]:
+def warnings(
+    notices: Iterable[Notice], ingresses: Iterable[Ingress], held: Sequence[Held] = ()
+) -> tuple[EventText, ...]:
     """Return the warnings about Ingresses of the cluster, sorted, at most `WARNINGS_A_RUN`.
 
     If there are more, the namespaces share them, so that none takes the Events of another one. An
@@ -62,7 +74,10 @@ def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[E
     # Sorted before the limit, so that every run picks the same warnings.
     ordered = sorted(messages, key=lambda key: (key[0].about.key, key[1]))
     chosen = shares.shared_out(ordered, WARNINGS_A_RUN, lambda key: key[0].namespace)
-    return tuple(_event(owner, reason, messages[owner, reason]) for owner, reason in chosen)
+    by_host = {it.host: it for it in held}
+    return tuple(
+        _event(owner, reason, messages[owner, reason], by_host) for owner, reason in chosen
+    )
 
 
 def digests(texts: Iterable[EventText]) -> list[str]:
@@ -77,9 +92,16 @@ def unreported(texts: Iterable[EventText], reported: Iterable[str]) -> tuple[Eve
     return tuple(text for text in texts if text.digest not in stored)
 
 
-def _event(owner: Owner, reason: str, notices: Sequence[Notice]) -> EventText:
-    first, *others = sorted({it.text for it in notices})
+def _event(
+    owner: Owner, reason: str, notices: Sequence[Notice], held: Mapping[str, Held]
+) -> EventText:
+    # An Event has only one text, and none matters more than that its host is public.
+    ordered = sorted(notices, key=lambda it: (not it.is_still_open, it.text))
+    first, *others = dict.fromkeys(it.text for it in ordered)
     rest = f" … and {len(others)} more: run {wording.command('plan')}" if others else ""
     message = shortened(visible(first), MAX_MESSAGE - len(rest)) + rest
     offers = tuple(sorted({offered(it.remedy) for it in notices}))
-    return EventText(owner, reason, message, offers if all(offers) else ())
+    # A digest approves only the change that is shown beside it.
+    change = held.get(ordered[0].host or "") if reason == Reason.HELD and not others else None
+    approval = wording.approval(change.approval) if change else ""
+    return EventText(owner, reason, message, offers if all(offers) else (), approval)

@@ -19,6 +19,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.detail_levels import ReadOptions
+from pic.planning.explain import accounting
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
 from pic.report import event_texts
@@ -83,6 +84,11 @@ class RunContext:
         return wanted - {it.host for it in serving if _is_up(it)}
 
     @property
+    def refused_count(self) -> int:
+        """The number of hosts that sources ask for and that the plan has nothing for."""
+        return accounting.refused_count(self.plan, self.log.desired)
+
+    @property
     def settings(self) -> Settings:
         """The settings of the run."""
         return self.config.settings
@@ -95,7 +101,7 @@ class RunContext:
         # The API server creates nothing in a namespace that is being deleted.
         going = self.going_namespaces
         ingresses = (it for it in self.snapshot.ingresses if it.namespace not in going)
-        return event_texts.warnings(self.plan.notices, ingresses)
+        return event_texts.warnings(self.plan.notices, ingresses, self.plan.held)
 
     @property
     def going_namespaces(self) -> frozenset[str]:

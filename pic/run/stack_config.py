@@ -83,7 +83,8 @@ def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     raise SettingsError(
         elsewhere
         or [
-            f"there is no stack file yet. To create one, run {wording.command('init')} --stack NAME"
+            f"there is no stack file in {root / 'stacks'}. Run pic in the folder of your project."
+            f" If you have no project yet, run {wording.command('init')} --stack NAME"
         ]
     )
 

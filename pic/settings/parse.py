@@ -41,6 +41,7 @@ __all__ = [
     "Tenants",
     "Unpublish",
     "parse",
+    "setting_meant",
     "setting_named",
     "settings_table",
     "unknown_key",
@@ -52,6 +53,14 @@ _CLOSE_ENOUGH = 0.6
 _CREDENTIALS = {
     **dict.fromkeys(("pangolinapikey", "pangolinkey", "pangolintoken"), "PANGOLIN_API_KEY"),
     **dict.fromkeys(("piholepassword", "piholeapitoken"), "PIHOLE_PASSWORD"),
+}
+# What flags, annotations and Pangolin call a setting, if that is no spelling of its name.
+_OTHER_NAMES = {
+    **dict.fromkeys(("site", "sites", "defaultsite", "tunnelname"), "defaultTunnel"),
+    **dict.fromkeys(("org", "orgid", "organisation", "organization"), "pangolinOrg"),
+    **dict.fromkeys(("url", "apiurl"), "pangolinUrl"),
+    **dict.fromkeys(("class", "ingressclassname"), "ingressClasses"),
+    **dict.fromkeys(("sso", "defaultsso"), "defaultLogin"),
 }
 
 
@@ -89,12 +98,18 @@ def settings_table() -> list[tuple[str, str, str, str, str]]:
         (
             row.key,
             row.allowed,
-            format_value(getattr(defaults, row.attribute)),
+            _shown(getattr(defaults, row.attribute)),
             ", ".join(row.environment),
             wording.render(row.description),
         )
         for row in FIELDS
     ]
+
+
+def _shown(default: object) -> str:
+    """Return a default in the words of its allowed values."""
+    # The value of this member is "false", because Pulumi's state has it so.
+    return "none" if default is TakeOver.NONE else format_value(default)
 
 
 class _Parsing:
@@ -192,6 +207,11 @@ def setting_named(key: str) -> str:
     return _SPELLINGS.get(_simplified(key), "")
 
 
+def setting_meant(word: str) -> str:
+    """Return the setting that a key or a flag spells or is another name of; else an empty text."""
+    return setting_named(word) or _OTHER_NAMES.get(_simplified(word), "")
+
+
 def unknown_key(key: str) -> str:
     """Return what to say about a key that is no setting; an empty text for a setting."""
     if key in _SPELLINGS.values():
@@ -204,8 +224,11 @@ def unknown_key(key: str) -> str:
             f" {variable} in the environment"
         )
     near = difflib.get_close_matches(_simplified(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
-    hint = f"; did you mean {wording.setting(_SPELLINGS[near[0]])}?" if near else ""
-    return f"unknown setting {wording.setting(key)}{hint}"
+    meant = setting_meant(key) or (_SPELLINGS[near[0]] if near else "")
+    problem = f"unknown setting {wording.setting(key)}"
+    if meant:
+        return f"{problem}; did you mean {wording.setting(meant)}?"
+    return f"{problem}. For a list of the settings, run {wording.command('help', 'settings')}"
 
 
 def _simplified(key: str) -> str:

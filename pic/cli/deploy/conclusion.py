@@ -103,10 +103,11 @@ def conclude(
         _begin_with_unread(output, context, result)
     if result.outcome is None:
         _print_held(output, result.changes.held)
-        _raise_unread(result)
+        _raise_unread(result, said=_said_unread(output, context, is_destroy=is_destroy))
         _log_idle(output, context)
         warnings = len(_warnings(plan, plan.notices))
-        output.line(deploying.idle_line(warnings, len(result.changes.held)), logs.INFO)
+        line = deploying.idle_line(warnings, len(result.changes.held), context.refused_count)
+        output.line(line, logs.INFO)
         _print_going(output, context)
         return
     # First, so that a run with an error shows it too.
@@ -161,11 +162,12 @@ def _end(
     plan = context.plan
     verdict = "Done"
     warnings = len(_warnings(plan, plan.notices))
-    remaining = deploying.left_open(warnings, len(result.changes.held))
+    refused = 0 if is_destroy else context.refused_count
+    remaining = deploying.left_open(warnings, len(result.changes.held), refused)
     if context.unread_targets and not is_destroy:
         verdict = f"Incomplete without {' and '.join(context.unread_targets)}"
     output.line(f"{verdict}: {', '.join([done, *remaining])}.", logs.INFO)
-    _raise_unread(result)
+    _raise_unread(result, said=_said_unread(output, context, is_destroy=is_destroy))
 
 
 def say_if_none_exposed(context: RunContext) -> None:
@@ -261,8 +263,18 @@ def _print_going(output: Output, context: RunContext) -> None:
         output.line(text_report.notice_text(notice))
 
 
-def _raise_unread(result: DeployResult) -> None:
-    for error in result.unread_targets.values():
+def _said_unread(output: Output, context: RunContext, *, is_destroy: bool) -> Collection[str]:
+    """Return the targets whose error a terminal has shown above, and that no program asks for."""
+    options = output.options
+    if is_destroy or output.log_only or options.log_format or getattr(options, "report", ""):
+        return ()
+    return context.unread_targets if screen.is_terminal(sys.stderr) else ()
+
+
+def _raise_unread(result: DeployResult, *, said: Collection[str] = ()) -> None:
+    for name, error in result.unread_targets.items():
+        if name in said:
+            raise TargetError(f"the run is incomplete: see {name} above", kind=error.kind)
         raise error
 
 
@@ -327,6 +339,9 @@ def _show_notices(output: Output, context: RunContext, notices: Sequence[Notice]
 
 
 def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Notice]) -> None:
+    if context.unread_targets:
+        # The error of the run has the same reason.
+        warnings = [it for it in warnings if it.reason is not Reason.PIHOLE_UNREADABLE]
     if output.was_shown:
         # The question has shown those of the plan.
         warnings = [it for it in warnings if it not in context.plan.notices]

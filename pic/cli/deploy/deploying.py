@@ -59,17 +59,21 @@ def idle_warnings(context: RunContext) -> list[Notice]:
     return [it for it in warnings if (it.about.key, it.reason.value) not in recorded]
 
 
-def idle_line(warnings: int, held: int = 0) -> str:
+def idle_line(warnings: int, held: int = 0, refused: int = 0) -> str:
     """Return the last line of a run that has deployed nothing."""
-    if held:
-        return f"Nothing else to do: {', '.join(left_open(warnings, held))}."
+    if held or refused:
+        return f"Nothing else to do: {', '.join(left_open(warnings, held, refused))}."
     remain = "warning remains" if warnings == 1 else "warnings remain"
     return f"{NOTHING_TO_DO} {warnings:,} {remain}." if warnings else NOTHING_TO_DO
 
 
-def left_open(warnings: int, held: int) -> list[str]:
+def left_open(warnings: int, held: int, refused: int) -> list[str]:
     """Return the counts of what still needs the user after a run."""
-    counts = ((held, "change held", "changes held"), (warnings, "warning", "warnings"))
+    counts = (
+        (held, "change held", "changes held"),
+        (refused, "host refused", "hosts refused"),
+        (warnings, "warning", "warnings"),
+    )
     return [f"{count:,} {one if count == 1 else many}" for count, one, many in counts if count]
 
 

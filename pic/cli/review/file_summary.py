@@ -55,6 +55,10 @@ def say_unselected(
         common.say(
             options, f"{read}; none has a class in {wording.setting('ingressClasses')} ({tally})"
         )
+        if "" in files.classes:
+            ours = next(filter(None, settings.ingress_classes), selection.OWN_CLASS)
+            step = f"set its spec.ingressClassName to {ours}"
+            common.say(options, f"to expose an Ingress that has no class, {step}")
         common.say(
             options,
             "to expose those that opt in, add their controller to"

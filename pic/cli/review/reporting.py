@@ -202,8 +202,8 @@ def end_if_unread(read_failures: Sequence[ReadFailure], *, is_shown: bool) -> No
     Raises:
         TargetError: A target was not read.
     """
-    # A log needs the reason on standard error. A terminal has just shown it.
-    if read_failures and is_shown and sys.stdout.isatty() and sys.stderr.isatty():
+    # A log needs the reason on standard error. A reader of both streams has just seen it.
+    if read_failures and is_shown and screen.is_shared():
         names = " and ".join(dict.fromkeys(read_failure.target for read_failure in read_failures))
         raise TargetError(
             f"the report is incomplete: see {names} above", kind=read_failures[0].error.kind

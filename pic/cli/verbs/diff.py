@@ -25,8 +25,7 @@ def add(verbs: common.Verbs) -> None:
         "With --offline, pic compares the files of the branch with those of --base, which may also"
         " be a git revision. That needs no cluster, Pangolin or project. --expect-no-changes"
         " counts a held change only with --offline.\n\n"
-        f"To see a held change field by field, run {pic} diff with PIC_ACKNOWLEDGE=DIGEST. The keys"
-        " of the JSON report are described at the function as_json in pic/report/plans/review.py.",
+        f"To see a held change field by field, run {pic} diff with PIC_ACKNOWLEDGE=DIGEST.",
         f"  {pic} diff --offline --base origin/main --manifests deploy/\n"
         f"  {pic} diff --stack prod\n"
         f"  {pic} diff --stack prod --expect-no-changes        exit with code 7 on changes\n"

@@ -148,7 +148,8 @@ def up(
         record.context = context
         record.result = result
         logs.end_progress()
-        line = deploying.idle_line(sum(it.level is Level.WARNING for it in context.plan.notices))
+        warnings = sum(it.level is Level.WARNING for it in context.plan.notices)
+        line = deploying.idle_line(warnings, refused=context.refused_count)
         if options.log_only:
             logs.log(logs.INFO, line)
         else:

@@ -21,6 +21,7 @@ from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, held_json
 from pic.planning.classification import WITHOUT_LOGIN
 from pic.planning.guard import refusals as guard
+from pic.report.layout import wrapping
 from pic.report.plans import accounts, text
 from pic.report.plans.offers import Offer, offers_of
 from pic.report.plans.text import View
@@ -160,7 +161,7 @@ class Shown:
         )
         parts = (
             text.unread(self.unread),
-            *(f"Warning: {visible(it)}" for it in self.doubts),
+            *(wrapping.of_message(f"Warning: {visible(it)}", view.width) for it in self.doubts),
             status.as_text(
                 self.report,
                 view.width,
@@ -172,7 +173,9 @@ class Shown:
             _asked(asked, kept, view.width),
             _offers(self.offers),
             *(
-                f"Warning about {_source(it)}: {visible(str(it['message']))}"
+                wrapping.of_message(
+                    f"Warning about {_source(it)}: {visible(str(it['message']))}", view.width
+                )
                 for it in self.warnings
             ),
             text.sources(self.sources, view),

@@ -22,7 +22,7 @@ from pic.model.notices import (
 )
 from pic.model.plan import Plan, Record, Resource, Unreadable, record_id
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.desired import by_source
+from pic.planning.desired import Desired, by_source
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import DnsName, ReachedThrough
 from pic.planning.ownership.memory import PlanRequest
@@ -55,6 +55,20 @@ def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[Sou
         *unused.rows(snapshot, request.settings),
     ]
     return tuple(sorted(rows, key=lambda row: row.about))
+
+
+def refused_count(plan: Plan, desired: Desired) -> int:
+    """Return how many hosts are asked for and get nothing. Unlike `sources`, it needs no log."""
+    # A rule without a usable host counts for its source.
+    refused = {
+        it.host or it.ingress.key
+        for it in desired.refused_hosts
+        if it.problem.reason not in _SOLVER_OR_CANARY
+    }
+    refused.update(desired.obstacles)
+    with_record = {it.host for it in plan.records}
+    refused.update(it.host for it in desired.refused_records if it.host not in with_record)
+    return len(refused - {it.host for it in plan.resources} - {it.host for it in plan.held})
 
 
 class Accountant:

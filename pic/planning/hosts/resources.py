@@ -10,6 +10,7 @@ from dataclasses import fields, replace
 from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, RefusedClaim, by_source
+from pic.planning.hosts import unclear_protection
 from pic.planning.hosts.claiming import optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
@@ -70,6 +71,7 @@ def desired(
         collected,
         removal_reasons=change_reasons.of_hosts(request, inventory, collected, refusals),
         widening_reasons=change_reasons.of_protection(request, inventory, collected),
+        unclear_protection=unclear_protection.doubts((it.claimed for it in hosts), settings),
     )
 
 

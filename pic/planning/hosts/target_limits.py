@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from pic.core import wording
 from pic.model.access import ALLOW, DENY, AccessRule
 from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
@@ -39,8 +40,8 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
             yield (
                 claim,
                 f"the Pangolin operator does not support {', '.join(names)}, so the host would not"
-                " be protected as you asked. Use the target pangolin-api, or remove the"
-                " annotation",
+                f" be protected as you asked. {wording.choose_api(begins_sentence=True)}, or remove"
+                " the annotation",
             )
 
 
@@ -169,6 +170,9 @@ def _supported(
         return claim
     names = ", ".join(name for option in left_out for name in _annotations_of(claim, option))
     message = f"{what_lacks_them} does not support {names}, so pic leaves that out for this host"
+    if not schema.access and wording.current().is_offline:
+        # Without settings, the user may not have chosen the operator at all.
+        message += f". {wording.choose_api(begins_sentence=True)}"
     notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
     values = options.access.pass_through.updated(
         {it: None for it in left_out if isinstance(it, Option)}

@@ -4,7 +4,12 @@ Pangolin protects a host as a whole, so all of its sources wait. Without the one
 protection, the others would expose the host openly.
 """
 
-from pic.model.notices import Problem, Reason
+from collections.abc import Iterable, Iterator
+
+from pic.model.notices import Notice, Problem, Reason, Ref
+from pic.model.plan import Plan
+from pic.model.policy import AccessLevel
+from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
@@ -28,11 +33,7 @@ def checked(
     A protection is unclear if its annotation cannot be read. For a new host it is also unclear if
     an annotation lacks pic's prefix, or is unknown and may be meant as a protection.
     """
-    # A host that changes its namespace or its Gateway does not count as new, because an error would
-    # then remove it.
-    live_resources = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
-    # A live resource without backends (`is_bare`) exposes nothing yet.
-    is_new = all(live.is_bare for live in live_resources)
+    is_new = claimed.is_new(inventory)
     for claim in claimed.claims:
         if claim.error and claim.options.protection_unreadable:
             message = f"the host waits for the protection of {claim.ingress.about.title}"
@@ -42,6 +43,32 @@ def checked(
             message = f"{claimed.host} is not exposed, because {why}"
             return claimed.with_error(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
     return claimed
+
+
+def doubts(hosts: Iterable[ClaimedHost], settings: Settings) -> dict[str, tuple[Ref, str]]:
+    """Return for each host the first source with a key that may ask for protection, and why."""
+    found: dict[str, tuple[Ref, str]] = {}
+    for claimed in hosts:
+        # Each such key has a problem, and few sources have any.
+        for claim in (it for it in claimed.claims if it.options.problems):
+            if why := _why_waiting(claim, settings):
+                found.setdefault(claimed.host, (claim.ingress.about, why))
+    return found
+
+
+def open_host_notices(plan: Plan, desired: Desired) -> Iterator[Notice]:
+    """Yield a warning for each host that everyone can open, although a key may ask for protection.
+
+    Only the guard's plan tells: a host keeps its login while the loss of it is held.
+    """
+    for resource in plan.resources:
+        doubt = desired.unclear_protection.get(resource.host)
+        if doubt and resource.policy.level is AccessLevel.PUBLIC:
+            about, why = doubt
+            message = f"{resource.host} is PUBLIC, although {why}"
+            yield Notice(
+                Reason.UNKNOWN_ANNOTATION, about, message, resource.host, is_still_open=True
+            )
 
 
 def _why_waiting(claim: Claim, settings: Settings) -> str:

@@ -558,8 +558,8 @@ def _look_alike_message(alike: LookAlike) -> str:
     """Return the message about a misspelt annotation: the right key, and what pic does now.
 
     `alike.name` is the annotation that is meant, without pic's prefix. pic applies `sso` and
-    `block-access` (`PROTECTING`) even if they are misspelt. If a key that restricts access only
-    lacks the prefix, new hosts wait.
+    `block-access` (`PROTECTING`) even if they are misspelt. What becomes of each host is in a
+    notice of `unclear_protection`.
     """
     key = alike.key[:MOST_SHOWN]
     right_key = f"{PREFIX}{alike.name}"
@@ -571,15 +571,11 @@ def _look_alike_message(alike: LookAlike) -> str:
         message = f"label {key} has no effect. Write it as the annotation {right_key}."
     if _is_risky_typo(alike):
         return f"{message} Until then {HOLDS}"
-    new_hosts_wait = f"{message} Until then a new host waits, and for an existing one"
     if alike.name not in PROTECTING or not _may_mean_on(alike):
-        stops_only_new_hosts = (
-            lacks_prefix and key in RESTRICTING and asks_for_protection(right_key, alike.value)
-        )
-        return f"{new_hosts_wait} it has no effect" if stops_only_new_hosts else message
+        return f"{message} Until then pic does not apply it" if lacks_prefix else message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
     if lacks_prefix:
-        return f"{new_hosts_wait} {effect}"
+        return f"{message} Until then a new host is refused, and for an existing one {effect}"
     return f"{message} Until then pic applies it anyway, and {effect}"
 
 

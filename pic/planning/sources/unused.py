@@ -111,10 +111,10 @@ def _of_ignored(
             message = f"pic ignores this Ingress because of its {stop.message}"
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
         elif stop.reason in NOT_SELECTED and _has_pic_annotations(source):
-            way = way_to_expose(source, settings)
-            message = (
-                f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
-            )
+            cause = "this object has pic's annotations, but this stack ignores it"
+            if stop.reason is Ignored.NO_CLASS:
+                cause = "the Ingress has no class, so pic ignores it despite its annotations"
+            message = f"{cause}. To expose it, {way_to_expose(source, settings)}"
             # A forgotten class is far more likely than another stack for the default class.
             is_urgent = stop.reason is Ignored.NO_CLASS
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=is_urgent)
@@ -141,6 +141,11 @@ def way_to_expose(source: Ingress, settings: Settings) -> str:
         behind_controller = f"give it the class of a controller in {wording.setting('controllers')}"
     if not selection.opts_in(source):
         behind_controller += f' and set {_ENABLED} to "true"'
+    if not class_name:
+        return (
+            f"set spec.ingressClassName to a class of pic ({ours}). To keep an ingress controller"
+            f" in front of it, {behind_controller}"
+        )
     return f"{behind_controller}. Or {directly}, so that no controller stands in front of it"
 
 

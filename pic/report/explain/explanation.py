@@ -142,7 +142,9 @@ def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
         return f"{host} is {fault}"
     word = accounts.KEPT if explained.is_kept else ending
     if now := _live_access(explained):
-        return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
+        state = "is kept as it is" if explained.is_kept else "has a held change"
+        words = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"
+        return f"{host} {words}"
     if ending is Ending.EXPOSED:
         return f"{host} {_without_object(explained)}"
     # A refused host has the conflict as its cause.

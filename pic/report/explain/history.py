@@ -8,6 +8,7 @@ from itertools import groupby
 
 from pic.core.text import table, visible
 from pic.model.plan import FieldChange
+from pic.model.policy import AccessLevel
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
@@ -20,13 +21,19 @@ COLUMNS = (
     *("time", "host", "record", "what", "place", "access", "fields", "actor", "commit"),
     *("pipeline", "acknowledged", "result", "remark", "inferred"),
 )
+_ONLY_OF_PIC = (
+    '"public" means that pic set no protection. This history lacks what was set in Pangolin\'s'
+    " dashboard, such as a password."
+)
 # A spreadsheet takes a cell that begins with one of these for a formula.
 _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 
 def render(past: HostHistory, width: int = 0) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
-    parts = [table(list(rows(past.happenings)), width), *past.remarks, horizon(past)]
+    has_public = any(it.access == AccessLevel.PUBLIC for it in past.happenings)
+    caveat = _ONLY_OF_PIC if has_public else ""
+    parts = [table(list(rows(past.happenings)), width), *past.remarks, caveat, horizon(past)]
     return "\n\n".join(visible_lines(part) for part in parts if part)
 
 

@@ -8,12 +8,23 @@ _COMMAND = (
     rf"(?:PIC_\w+=[^ ]+ )?\b(?:pic|picctl|pulumi) [a-z]+(?:{_FLAG})+"
     r"|(?:PIC_\w+=[^ ]+ )?\b(?:pic|picctl|pulumi)"
     r" (?:up|destroy|init|diff|plan|status|doctor|drift)\b"
-    r"|\b(?:pic|picctl) (?:help|explain) [^ ]+"
-    r"|\bkubectl (?:'[^']*'|[^ ]*[^ .,;] )*[^ ]*"
+    r"|\b(?:pic|picctl) (?:help|explain|acknowledge) [^ ]+"
+    r"|\b(?:kubectl|helm|git|pipx?|curl|chmod|export|unset"
+    r"|pulumi (?:cancel|config|install|login|plugin|refresh|stack|state))"
+    r" (?:'[^']*'|[^ ]*[^ .,;] )*[^ ]*"
 )
 _WORD = re.compile(rf"( *)((?:{_COMMAND}|[^ ])+)")
 _HEAD = re.compile(r"  [-+~!=*] ")
 _BELOW_HEAD = 6
+
+
+def of_message(message: str, width: int) -> str:
+    """Return a message with its prose wrapped; unchanged if `width` is 0."""
+    rows: list[str] = []
+    for line in message.split("\n"):
+        # Two spaces indent a line that users copy, or separate the columns of a table.
+        rows += [line] if "  " in line else wrapped(line, width)
+    return "\n".join(rows)
 
 
 def wrapped(line: str, width: int) -> list[str]:

@@ -75,6 +75,9 @@ def _held_details(held: Held, approval: Callable[[str], str] | None) -> Iterator
     if approval:
         others = " it with the host's other changes" if held.together_with else ""
         yield f"To approve{others}: {approval(held.approval)}"
+    # A removal that closes its host meanwhile has this advice in its reason.
+    if held.verdict is Verdict.REMOVED and not held.meanwhile:
+        yield f"To keep the {noun}, restore its Ingress or route."
 
 
 def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:

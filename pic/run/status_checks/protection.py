@@ -231,6 +231,10 @@ def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield remarks on access that the dashboard has added, and on surprising rules."""
     actual = host.live.policy
     asked = host.requested.policy
+    # The key may belong to another tool, so the host stays ready.
+    for notice in host.notices_with(Reason.UNKNOWN_ANNOTATION):
+        if notice.is_still_open:
+            yield replace(remark(notice.message), repeats=notice.stop)
     # A lock has the stamp of its Secret as its value, or "" if pic did not set the lock.
     if "" in actual.locks.values():
         yield remark("it has a password, a PIN or basic authentication that pic did not set")

@@ -1,9 +1,10 @@
 """Tests which warnings Ingresses get as Events, and which of them are new."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from pic.model.ingress import Ingress, Owner
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.report import event_texts
 from pic.report.event_texts import MAX_MESSAGE, WARNINGS_A_RUN, EventText
 from tests.support.wording import says
@@ -92,3 +93,21 @@ def test_digests_are_sorted_and_short() -> None:
 
     assert digests == event_texts.digests([*second, *first])
     assert [len(digest) for digest in digests] == [16, 16]
+
+
+def test_a_public_host_comes_before_other_warnings_with_its_reason() -> None:
+    public = replace(notice("wiki is PUBLIC"), is_still_open=True)
+
+    [(_, _, text)] = warned(notice("a: no"), public)
+
+    assert text.startswith(public.message)
+
+
+def test_the_event_of_a_held_change_has_its_digest_and_is_no_news_for_that() -> None:
+    held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
+    notices = [replace(notice("a.example.com keeps its login", Reason.HELD), host=held.host)]
+
+    [event] = event_texts.warnings(notices, [WEB], [held])
+
+    assert says(event.text, held.digest)
+    assert event.digest == event_texts.warnings(notices, [WEB])[0].digest

@@ -47,7 +47,7 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
         return unsupported(f"Pangolin does not support {listed(fields, _MOST_FIELDS)}")
     if beyond_operator := _beyond_operator(route, snapshot.schema):
         what = f"the Pangolin operator does not support {listed(beyond_operator, _MOST_FIELDS)}"
-        return unsupported(what, "use the target pangolin-api")
+        return unsupported(what, wording.choose_api())
     # Refuse the route only if Pangolin is known to lack the feature. An offline review has not
     # asked Pangolin, and must still show the host.
     lacks_response_headers = (

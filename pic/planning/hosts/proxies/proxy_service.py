@@ -6,6 +6,7 @@ The proxy applies the rules of the source itself. It finds them by the Host head
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.backends import HealthCheck
 from pic.model.ingress import IngressPath, PathType, Rule, ServiceBackend
@@ -76,8 +77,8 @@ def with_proxy_backend(
         options = _without_http_check(options, host, proxy)
     elif proxy.scheme == "https":
         message = (
-            f"the Pangolin operator cannot send the TLS server name that {proxy.title} needs. Use"
-            f" the target pangolin-api, or {proxy.to_http}"
+            f"the Pangolin operator cannot send the TLS server name that {proxy.title} needs."
+            f" {wording.choose_api(begins_sentence=True)}, or {proxy.to_http}"
         )
         errors[host] = Problem(Reason.TARGET_CANNOT, message)
     rule = Rule(host, (IngressPath("/", PathType.PREFIX, proxy.backend, proxy.title),))

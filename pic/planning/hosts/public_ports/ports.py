@@ -33,10 +33,6 @@ from pic.settings.ports import allows
 
 _PORT_ANNOTATIONS = ("enabled", "tunnel-name")
 _NO_LOGIN = HttpConfig(sso=False, block_access=False)
-_NOT_BY_OPERATOR = Problem(
-    Reason.TARGET_CANNOT,
-    "pic cannot open a TCP or UDP port through the Pangolin operator. Use the target pangolin-api",
-)
 
 
 class PortClaims:
@@ -76,7 +72,9 @@ class PortClaims:
             service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
         )
         self.notices.keep(service.key, selected)
-        refusal = _protection_refusal(service) if self.snapshot.schema.access else _NOT_BY_OPERATOR
+        refusal = (
+            _protection_refusal(service) if self.snapshot.schema.access else _not_by_operator()
+        )
         if refusal:
             self.notices.add(service, refusal)
             ports = list(dict.fromkeys((*service.hosts, *self._live_ports(service))))
@@ -264,6 +262,14 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
         f"a port does not support {', '.join(unsupported)}, so pic leaves that out",
     )
     return replace(options, problems=(*options.problems, cannot))
+
+
+def _not_by_operator() -> Problem:
+    message = (
+        "pic cannot open a TCP or UDP port through the Pangolin operator."
+        f" {wording.choose_api(begins_sentence=True)}"
+    )
+    return Problem(Reason.TARGET_CANNOT, message)
 
 
 def _protection_refusal(service: Ingress) -> Problem | None:

@@ -6,6 +6,7 @@ A route is an endpoint of the API.
 
 import re
 from dataclasses import replace
+from urllib.parse import unquote
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
@@ -23,6 +24,7 @@ from pic.targets.pangolin_api.client.errors import (
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
 _LACKS_ACTION = "permission"  # a word of the message
 _LACKS_ROOT = "root access"
+_ORG_IN_PATH = re.compile(r" /org/([^/?]+)")
 _PLAIN_SECRET = re.compile(r"[A-Za-z0-9]{32,}")
 _PIECE = 4  # characters; fewer give nothing away, and occur in ordinary words
 _LONGEST_WORD = 40  # characters; a longer word may be the secret in base64, in hex or as a hash
@@ -59,7 +61,7 @@ def data(answer: Answer, request: str, action: str) -> Raw:
         raise _error(answer, request, action)
     if answer.body is None:
         raise PangolinError(
-            f"the answer to {request} is not JSON: {answer.text!r}. Set"
+            f"the answer of {answer.server} to {request} is not JSON: {answer.text!r}. Set"
             f" {wording.setting('pangolinUrl')} to the URL of the Integration API, not of the"
             " dashboard",
             kind=FailureClass.INVALID,
@@ -138,7 +140,7 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
     """Return the error for a failed answer, of the class by which callers tell the causes apart."""
     if _lacks_route(answer):
         return NoRouteError(
-            f"this server does not know {request} (404, not JSON). Check that"
+            f"{answer.server} does not know {request} (404, not JSON). Check that"
             f" {wording.setting('pangolinUrl')} is the URL of the Integration API and not that of"
             " the dashboard, and check the version of Pangolin",
             kind=FailureClass.INVALID,
@@ -159,11 +161,14 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
             kind=FailureClass.INVALID,
         )
     if answer.status == 403:
-        return _forbidden(message, action)
+        return _forbidden(message, request, action)
     kind = _failure_class(answer.status)
     remedy = _REMEDIES.get(kind, "")
     if answer.status in DOWN:
-        remedy = f". Check that Pangolin runs, and check {wording.setting('pangolinUrl')}"
+        remedy = (
+            f". Check that Pangolin runs behind {answer.server}, and check"
+            f" {wording.setting('pangolinUrl')}"
+        )
     problem = f"Pangolin answers {request} with {answer.status}: {message}{remedy}"
     if answer.status in (400, 500):
         rejected = RejectedError(problem, kind=kind, retry_after=answer.retry_after)
@@ -193,13 +198,15 @@ def lacks(action: str) -> PangolinError:
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
 
-def _forbidden(message: str, action: str) -> PangolinError:
+def _forbidden(message: str, request: str, action: str) -> PangolinError:
     """Return the error for a 403: a missing permission, a wrong organisation, or a refusal."""
     if _LACKS_ACTION in message:
         return lacks(action)
     if "organization" in message or _LACKS_ROOT in message:
+        named = _ORG_IN_PATH.search(request)
+        org = f"the organisation {unquote(named[1])}" if named else "this organisation"
         remedy = (
-            f"the key in {wording.api_key()} has no access to this organisation ({message}). Set"
+            f"the key in {wording.api_key()} has no access to {org} ({message}). Set"
             f" {wording.setting('pangolinOrg')} to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)

@@ -94,12 +94,14 @@ class Answer:
         body: The decoded JSON object; None if the answer is anything else, such as HTML.
         text: The beginning of the answer if it is not a JSON object.
         retry_after: The seconds of its `Retry-After`; None if it has none.
+        server: What messages call its sender: the URL that was asked.
     """
 
     status: int
     body: Raw | None = None
     text: str = ""
     retry_after: int | None = None
+    server: str = field(default="the server", compare=False)
 
 
 def api_key(environment: Mapping[str, str]) -> str:
@@ -117,7 +119,10 @@ def api_key(environment: Mapping[str, str]) -> str:
         problem = f"pic cannot read the API key ({error}), so put it into {place}"
         raise PangolinError(problem, kind=FailureClass.AUTH) from error
     if not key:
-        raise PangolinError(f"{place} is not set: create a key {where}", kind=FailureClass.AUTH)
+        step = f"Export your key as {KEY}" if place == KEY else "Put your key there"
+        raise PangolinError(
+            f"{place} is not set. {step}. You can create a key {where}", kind=FailureClass.AUTH
+        )
     name, dot, secret = key.partition(".")
     # Pangolin answers a key without a dot with 500, which looks like a fault of the server.
     has_both_parts = bool(name and dot and secret)
@@ -218,7 +223,9 @@ class Connection:
         after = response.headers.get("Retry-After", "")
         retry_after = int(after) if after.isdecimal() else None
         decoded, quote = response.object_or_quote()
-        return Answer(response.status, body=decoded, text=quote, retry_after=retry_after)
+        return Answer(
+            response.status, body=decoded, text=quote, retry_after=retry_after, server=self.url
+        )
 
     def _unanswered(self, error: http.NoAnswerError) -> PangolinError:
         """Return the error, with its remedy, for a rejected certificate or a missing answer."""

@@ -1,12 +1,17 @@
 """Tests what a deployment reports if Pi-hole did not answer."""
 
 import argparse
+from dataclasses import replace
 
 import pytest
 
 from pic.cli.deploy import conclusion
-from pic.core.errors import PiholeError
+from pic.core import logs
+from pic.core.errors import PiholeError, TargetError
 from pic.engine.outcome.events import DeployResult, Outcome
+from pic.model.notices import Held, Verdict
+from pic.model.plan import ReadFailure, Unanswered
+from pic.settings.targets import TargetName
 from tests.support.deploying import Capture
 from tests.support.fakes import unchanged_situation
 from tests.support.wording import says
@@ -31,3 +36,23 @@ def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
     out = capsys.readouterr().out
     assert (caught.value, out == "") == (UNREACHABLE, outcome is None)
     assert says(out)
+
+
+def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("sys.stderr.isatty", lambda: True)
+    logs.configure(None, logs.INFO)
+    usual = unchanged_situation()
+    settings = replace(usual.settings, targets=(TargetName.PIHOLE,))
+    situation = replace(
+        usual,
+        config=replace(usual.config, settings=settings),
+        snapshot=replace(usual.snapshot, unread={"pihole": Unanswered("", UNREACHABLE)}),
+        plan=replace(usual.plan, unread=(ReadFailure("pihole", UNREACHABLE),)),
+    )
+    held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "why", "0123abcd")
+    result = DeployResult(replace(usual.changes, held=(held,)), None, {"pihole": UNREACHABLE})
+
+    with pytest.raises(TargetError) as caught:
+        conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
+
+    assert f"{capsys.readouterr().err}{caught.value}".count(str(UNREACHABLE)) == 1

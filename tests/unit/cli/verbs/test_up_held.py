@@ -207,3 +207,18 @@ def test_an_adopted_host_counts_once_in_the_text_and_twice_in_the_report(
 
     assert out.splitlines()[-1] == "Done: 1 adopted."
     assert read_report(root / "report.json")["changed"] == {"import": 1, "update": 1}
+
+
+@pytest.mark.parametrize("hosts", [[], [OTHER]], ids=["nothing to deploy", "a new host"])
+def test_the_last_line_counts_refused_hosts(
+    root: Path, api: Api, capsys: Capture, engines: UseEngine, hosts: list[str]
+) -> None:
+    refused = ingress("shop", "shop.example.com")
+    refused["metadata"]["annotations"] = {"sso-roles": "Ops"}
+    sources = [ingress("web", HOST), refused, *(ingress("other", it) for it in hosts)]
+    fill_cluster(api, sources, deployed())
+    engines(FakeEngine(root, None, None, Outcome({"create": [urn(it) for it in hosts]})))
+
+    out = run_pic(capsys, "up")[1]
+
+    assert says(out.splitlines()[-1], "1 host refused")

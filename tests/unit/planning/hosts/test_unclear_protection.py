@@ -227,3 +227,17 @@ def test_a_bare_opt_in_is_told():
         stack.ingress("red/web", theirs={"enabled": "true"})
 
         assert f"{PREFIX}enabled" in stack.notices()["UnknownAnnotation"]
+
+
+@pytest.mark.parametrize("written", [*WEAK, {f"{PREFIX}blok-acess": "true"}], ids=str)
+def test_a_live_host_that_stays_open_is_called_public(written):
+    [notice] = [it for it in plan(ingress(written, OLD, NEW)).notices if it.is_still_open]
+
+    assert (notice.host, notice.reason) == (OLD, Reason.UNKNOWN_ANNOTATION)
+    assert next(iter(written)) in notice.message
+
+
+def test_a_host_with_a_login_is_not_called_public():
+    planned = plan(ingress({"sso-roles": "Ops", f"{PREFIX}sso": "true"}, OLD))
+
+    assert not any(it.is_still_open for it in planned.notices)

@@ -53,4 +53,4 @@ def test_a_host_that_is_only_remembered_says_so_and_does_not_fail(publisher):
 
     assert report.is_ready
     assert report.rows[0].knowledge["paths"].basis == "remembered"
-    assert says(status.as_text(report), "remembered")
+    assert says(status.as_text(report), "2 hours")
