@@ -205,7 +205,8 @@ def serving() -> Iterator[Api]:
     server = _Server(("127.0.0.1", 0), _Handler)
     server.api = api = Api()
     api.port = server.server_port
-    api.set_answers(IDENTITY, Answer({"kind": "Namespace", "metadata": {"uid": CLUSTER}}))
+    identity = {"name": "kube-system", "uid": CLUSTER}
+    api.set_answers(IDENTITY, Answer({"kind": "Namespace", "metadata": identity}))
     api.set_answers(CRD, Answer(json.loads(_crd())))
     for path in KINDS:
         api.set_objects(path)

@@ -20,6 +20,7 @@ _FOLDERS = {
     GITEA: (".gitea/workflows", GITHUB_FOLDER),
     FORGEJO: (".forgejo/workflows", ".gitea/workflows", GITHUB_FOLDER),
 }
+_ABOUT_FORKS = re.compile(r" # A fork gets a token that only reads.*")
 _SHORT_ACTION = re.compile(r"""^( *(?:- +)?uses: +["']?)(?=[\w-]+/)""", re.MULTILINE)
 
 
@@ -47,6 +48,8 @@ def adapted(text: str, forge: str) -> str:
     """Return a workflow or an action of GitHub, so that the runner of a forge finds its actions."""
     if forge not in LIKE_GITEA:
         return text
+    # What a fork's job may do differs from GitHub: on Gitea, it can post its comment.
+    text = _ABOUT_FORKS.sub("", text)
     # The server chooses where a short name leads, and Forgejo's choice has only some actions.
     return _SHORT_ACTION.sub(r"\1https://github.com/", text)
 

@@ -31,6 +31,7 @@ _CREDENTIALS = {
 # What needs no escaping, in YAML and between the double quotes of a shell.
 _PLAIN_REQUIREMENT = re.compile(r"[\w-]+ @ [\w+:/@.%~#=\[\]-]+")
 
+_SECRET = re.compile(r"\{\{ *secrets\.(\w+)")
 _STATE_NAMESPACE = re.compile(r"""^[^#\n]*--state-namespace[= ]["']?([a-z0-9-]+)""", re.MULTILINE)
 
 
@@ -95,7 +96,7 @@ def _provide_pic(root: Path) -> tuple[str, list[str]]:
 def schedule(
     root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
-    """Write the schedule; yield a line for each file, then what is left to do.
+    """Write the schedule; yield a line for each file, then what the job does.
 
     Raises:
         SettingsError: A file cannot be read or written.
@@ -110,7 +111,7 @@ def schedule(
     if not backend:
         # The job names it, so that the state is still found when the register moves.
         flags += f" --state-namespace={namespace}"
-    secrets = [*_target_secrets(settings, environment), *_state_secrets(root, backend, environment)]
+    secrets = _secrets(root, settings, environment)
     with pipeline_files.explained_errors():
         is_second = _is_second(root, name, forge)
         scope = f"pic-{name}-write" if is_second else "pic-write"
@@ -118,29 +119,117 @@ def schedule(
         text = _filled(forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope, STAGE=stage)
         text = _with_packages(text, root, backend)
         if forge == forges.GITLAB:
-            text, todo = _with_gitlab_variables(text, secrets, scope)
+            text = text.replace("__SECRETS__", _gitlab_variables(secrets))
         else:
-            ending = pipeline_files.ending(name) if is_second else ""
-            text, todo = _with_secrets(text, forge, secrets, ending)
+            text = _with_secrets(text, secrets, pipeline_files.ending(name) if is_second else "")
         yield from _write(root, name, forge, SCHEDULE, text)
         yield pipeline_files.installed_pic(root)
-    if not backend:
+    # A file that existed has been kept, and may name another namespace than the settings.
+    if place := state_namespace(root, stack, forge):
         yield (
-            f"The job keeps its own state in a ConfigMap in the namespace {namespace}. It shares no"
+            f"The job keeps its own state in a ConfigMap in the namespace {place}. It shares no"
             " lock with this machine, so deploy only through the job once it runs"
         )
     yield (
         "The job applies no manifests. Something else must do that, such as Flux, Argo CD or"
         " kubectl"
     )
+
+
+def what_to_store(
+    root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
+) -> Iterator[str]:
+    """Yield which secrets the written schedule needs, and what to do then.
+
+    Raises:
+        SettingsError: The file cannot be read.
+    """
+    name = short_name(stack)
+    text = _written(root, name, forge)
+    if not text:
+        return
+    if forge == forges.GITLAB:
+        names = _gitlab_variables(_secrets(root, settings, environment))
+        scope = f"pic-{name}-write" if _is_second(root, name, forge) else "pic-write"
+        todo = (
+            f"Store the protected variables {names} for the environment {scope}. Then commit, push,"
+            ' and create an hourly pipeline schedule with the description "pic up"'
+        )
+    else:
+        place = "the environment pic-write"
+        if forge in forges.LIKE_GITEA:
+            place = "the repository, where everyone who may push can read them"
+        names = ", ".join(dict.fromkeys(_SECRET.findall(text)))
+        todo = f"Store the secrets {names} in {place}. Then commit and push"
     yield f"{todo}. See {wording.command('help')} run-on-a-schedule"
+
+
+def misfits(
+    root: Path, stack: str, settings: Settings, environment: Mapping[str, str]
+) -> Iterator[str]:
+    """Yield a warning for each written schedule of a stack that no longer fits its settings.
+
+    Users edit the file, so pic compares only what the settings decide.
+
+    Raises:
+        SettingsError: A file cannot be read.
+    """
+    name = short_name(stack)
+    seen = set()
+    for forge in forges.ALL:
+        path = pipeline_files.single_path(forge, SCHEDULE, name, root)
+        text = _written(root, name, forge)
+        # Gitea and Forgejo also read GitHub's folder. Only their workflows name actions by URL.
+        if not text or path in seen or (forge == forges.GITHUB and "uses: https://" in text):
+            continue
+        seen.add(path)
+        reasons = list(_state_misfit(root, text, settings, environment))
+        # On GitLab, a job gets every variable without naming it.
+        if forge != forges.GITLAB:
+            reasons += _missing_secrets(text, settings)
+        if reasons:
+            renew = wording.for_stack("init", f"--ci {forge} --only {SCHEDULE}")
+            yield f"Warning: {path} no longer fits the settings."
+            yield from (f"  {it}" for it in reasons)
+            yield "  To renew the workflow, delete the file and run:"
+            yield f"    {renew}"
+
+
+def _state_misfit(
+    root: Path, text: str, settings: Settings, environment: Mapping[str, str]
+) -> Iterator[str]:
+    found = _STATE_NAMESPACE.search(text)
+    if not found:
+        return
+    keeps = f"The job keeps its state in the namespace {found[1]}"
+    register = register_namespace(settings)
+    if _shared_backend(root, environment):
+        yield f"{keeps}, but this project uses a shared state backend."
+    elif register not in ("", found[1]):
+        yield f"{keeps}, but {wording.setting('registerNamespace')} is {register}."
+        yield (
+            f"If the stack has hosts, deploy once before you renew, so that pic moves the register"
+            f" to {register}."
+        )
+
+
+def _missing_secrets(text: str, settings: Settings) -> Iterator[str]:
+    if TargetName.PANGOLIN_API in settings.targets and "PANGOLIN_API_KEY" not in text:
+        yield "The job does not get PANGOLIN_API_KEY."
+    if TargetName.PIHOLE in settings.targets and not re.search("PIHOLE_(PASSWORD|API_TOKEN)", text):
+        yield "The job does not get PIHOLE_PASSWORD."
+
+
+def _written(root: Path, name: str, forge: str) -> str:
+    """Return the text of a stack's schedule; empty if there is none."""
+    file = root / pipeline_files.single_path(forge, SCHEDULE, name, root)
+    with pipeline_files.explained_errors():
+        return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
 
 
 def state_namespace(root: Path, stack: str, forge: str) -> str:
     """Return where the written schedule keeps its state; empty if it uses a shared backend."""
-    file = root / pipeline_files.single_path(forge, SCHEDULE, short_name(stack), root)
-    with pipeline_files.explained_errors():
-        found = _STATE_NAMESPACE.search(file.read_text(encoding="utf-8", errors="replace"))
+    found = _STATE_NAMESPACE.search(_written(root, short_name(stack), forge))
     return found[1] if found else ""
 
 
@@ -159,6 +248,12 @@ def _shared_backend(root: Path, environment: Mapping[str, str]) -> str:
     if not url and environment.get("PULUMI_ACCESS_TOKEN"):
         return "https://api.pulumi.com"
     return "" if url.startswith(stores.FILE) else url
+
+
+def _secrets(root: Path, settings: Settings, environment: Mapping[str, str]) -> list[str]:
+    """Return the secrets that a job needs besides its kubeconfig."""
+    backend = _shared_backend(root, environment)
+    return [*_target_secrets(settings, environment), *_state_secrets(root, backend, environment)]
 
 
 def _target_secrets(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
@@ -197,24 +292,13 @@ def _with_packages(text: str, root: Path, backend: str) -> str:
     return text.replace("__FILES__", ".venv/lib/*/site-packages/pic_files")
 
 
-def _with_secrets(text: str, forge: str, secrets: list[str], ending: str) -> tuple[str, str]:
-    names = ["KUBECONFIG_WRITE", *secrets]
-    lines = [f"{it}: ${{{{ secrets.{it}{ending} }}}}" for it in names]
-    stored = ", ".join(it + ending for it in names)
-    place = "the environment pic-write"
-    if forge in forges.LIKE_GITEA:
-        place = "the repository, where everyone who may push can read them"
-    todo = f"Store the secrets {stored} in {place}. Then commit and push"
-    return text.replace("# __SECRETS__", "\n          ".join(lines)), todo
+def _with_secrets(text: str, secrets: list[str], ending: str) -> str:
+    lines = [f"{it}: ${{{{ secrets.{it}{ending} }}}}" for it in ("KUBECONFIG_WRITE", *secrets)]
+    return text.replace("# __SECRETS__", "\n          ".join(lines))
 
 
-def _with_gitlab_variables(text: str, secrets: list[str], scope: str) -> tuple[str, str]:
-    names = ", ".join(["KUBECONFIG (type File)", *secrets])
-    todo = (
-        f"Store the protected variables {names} for the environment {scope}. Then commit, push,"
-        ' and create an hourly pipeline schedule with the description "pic up"'
-    )
-    return text.replace("__SECRETS__", names), todo
+def _gitlab_variables(secrets: list[str]) -> str:
+    return ", ".join(["KUBECONFIG (type File)", *secrets])
 
 
 def _filled(forge: str, part: str, **values: str) -> str:

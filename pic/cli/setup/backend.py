@@ -46,7 +46,7 @@ def choose(
         SettingsError: The URL cannot go into the project.
     """
     url = named
-    if not url and not _is_configured(root, environment):
+    if not url and not is_configured(root, environment):
         # A pipeline cannot use a folder, so none is offered.
         url = checked(ask, URL_QUESTION, _url_problem) if has_pipeline else _offer(root, ask)
     if not url:
@@ -77,7 +77,8 @@ def _url_problem(url: str) -> str:
     return ""
 
 
-def _is_configured(root: Path, environment: Mapping[str, str]) -> bool:
+def is_configured(root: Path, environment: Mapping[str, str]) -> bool:
+    """Say whether Pulumi has a state backend in a project."""
     # With a token alone, the CLI takes Pulumi Cloud.
     return bool(location.backend_url(root, environment) or environment.get("PULUMI_ACCESS_TOKEN"))
 
@@ -120,9 +121,9 @@ def record(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]
 
 def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
     """Yield what the user must know about the backend that is now in force."""
-    if has_pipeline and not _is_configured(root, environment):
+    if has_pipeline and not is_configured(root, environment):
         yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_shared()}"
-    elif not _is_configured(root, environment):
+    elif not is_configured(root, environment):
         yield (
             f"{wording.deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
             f" {wording.for_stack('init')} --backend {IN_FOLDER} to keep the state in this folder"

@@ -7,20 +7,21 @@ the guard refuses any other cluster.
 import json
 import secrets
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pic.cli.setup import controllers, gateways, register, target, tenants, tunnels
+from pic.cli.setup import controllers, gateways, readiness, register, target, tenants, tunnels
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
 from pic.core import wording
-from pic.core.errors import ClusterError, SettingsError
+from pic.core.errors import ClusterError, PicError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.remedies import Set
 from pic.planning.ownership import rebuild
+from pic.report.layout.blocks import sentence
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
@@ -30,6 +31,7 @@ from pic.targets.registry import permissions_for_up
 
 NEXT_VERBS = ("diff", "up")
 _SITE = "defaultTunnel"
+_NOT_READY = "The stack is not ready."
 
 
 @frozen
@@ -113,6 +115,9 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
         asked=asked,
         next_verbs=next_verbs,
         has_job=has_job,
+        objection=partial(
+            _objection, file, environment, is_new=not file.path.exists(), has_job=has_job
+        ),
     )
     advice = [
         *target.advice(settings),
@@ -176,7 +181,7 @@ def _target(
     return target.offer(given, settings, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last six are optional
+def write_stack_file(  # noqa: PLR0913 - the last seven are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -188,8 +193,11 @@ def write_stack_file(  # noqa: PLR0913 - the last six are optional
     asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
     has_job: bool = False,
+    objection: Callable[[], BindResult | None] = lambda: None,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
+
+    `objection` has the last word on a written stack that has passed all other checks.
 
     Raises:
         SettingsError: The stack belongs to another cluster, or the file cannot be written.
@@ -242,7 +250,39 @@ def write_stack_file(  # noqa: PLR0913 - the last six are optional
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target()]
     awaited = () if found is None else tunnels.awaited(found, settings)
-    return _result(lines, missing, needed or awaited, review, _next_steps(file.stack, next_verbs))
+    result = _result(lines, missing, needed or awaited, review, _next_steps(file.stack, next_verbs))
+    if result.is_ready and (refused := objection()):
+        notes = ["", *review.notes] if review.notes else []
+        return replace(refused, text="\n".join([*lines, *notes, "", _NOT_READY, refused.text]))
+    return result
+
+
+def _objection(
+    file: StackFile, environment: Mapping[str, str], *, is_new: bool, has_job: bool
+) -> BindResult | None:
+    """Say why `pic up` would not deploy a written stack; None if it would.
+
+    The exit code is 0 unless the stack file is wrong for this cluster. A script may go on to
+    install what is missing, or to approve the run.
+    """
+    up = wording.command("up")
+    try:
+        found = readiness.refusals(
+            file.stack, file.settings(), environment, creates_namespace=has_job
+        )
+    except PicError as error:
+        return BindResult("\n".join(_section(f"{up} would fail:", str(error).splitlines())), 0)
+    if not found:
+        return None
+    lines = [*_section(f"{up} would refuse to deploy:", [it.message for it in found])]
+    if all(it.acknowledgeable for it in found):
+        return BindResult("\n".join([*lines, sentence(readiness.how_to_approve())]), 0)
+    if is_new:
+        lines.append(
+            f"To give this new stack another name, delete {file.display_path}, and repeat this"
+            " command with --stack NAME"
+        )
+    return BindResult("\n".join(lines), ClusterError.exit_code)
 
 
 def _merge(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
@@ -378,7 +418,7 @@ def _result(
     ]
     if reasons := [*problems, *review.unchecked, *needed]:
         # Last, and in place of the next steps, which would deploy nothing.
-        lines += ["", "The stack is not ready.", *map(str, reasons)]
+        lines += ["", _NOT_READY, *map(str, reasons)]
     else:
         ready = "The cluster has everything that pic needs."
         lines += ["", f"{ready} Next:" if next_steps else ready]

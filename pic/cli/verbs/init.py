@@ -77,7 +77,9 @@ def add(verbs: common.Verbs) -> None:
         " target. Choose it with --pangolin-url and --pangolin-org, whose defaults are the"
         " variables PANGOLIN_URL and PANGOLIN_ORG. If PIHOLE_URL is"
         " set, and nothing names a Pangolin, the new stack only keeps records in Pi-hole.\n\n"
-        "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. If"
+        "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. It"
+        f" also asks whether {pic} up would refuse the stack, and names a written schedule that no"
+        " longer fits the settings. If"
         " the stack cannot expose a host yet, pic says that it is not ready, and what to run next."
         " pic exits with code 5 if a check fails. If only the API key or a tunnel is still missing,"
         " pic exits with code 0. Nothing changes in Pangolin. For a new stack at a terminal, pic"
@@ -236,18 +238,28 @@ def _write_schedule(
         _print([job_account.offer(file, options.ci, settings)])
     elif result.exit_code:
         _print([ACCOUNT_WAITS])
+        return
     else:
         consent = partial(_ask_for_account, options)
         _print(job_account.set_up(file, options.ci, options.job_kubeconfig, environment, consent))
+    # Last, because without its account the job has no kubeconfig to store.
+    _print(single_workflows.what_to_store(file.root, file.stack, options.ci, settings, environment))
+
+
+def _warn_of_misfits(file: StackFile, environment: Mapping[str, str]) -> None:
+    if not file.path.exists():
+        return
+    settings = stack_config.load(file.root, file.stack, (), environment).settings
+    _print_apart(single_workflows.misfits(file.root, file.stack, settings, environment))
 
 
 def _ask_for_account(options: argparse.Namespace) -> None:
     """Return only if the user agrees to the job's account."""
     if options.yes:
         return
-    unchanged = "pic changed nothing in the cluster, and wrote no kubeconfig"
+    unchanged = "the job has no new account or kubeconfig, and the cluster is unchanged"
     if not questions.can_ask(options):
-        raise SettingsError([f"{unchanged}, because it cannot ask. To agree, add --yes"])
+        raise SettingsError([f"{unchanged}, because pic cannot ask. To agree, add --yes"])
     if not questions.confirm(partial(questions.ask, options), job_account.QUESTION):
         raise InterruptedRunError(f"{unchanged}. To set up the account, repeat this command")
 
@@ -265,6 +277,8 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
         root, options.backend, environment, ask_state, has_pipeline=is_full_pipeline
     )
     is_clone = _is_clone_without_command(root, environment)
+    has_backend = bool(url) or backend.is_configured(root, environment)
+    deploys_here = has_backend and not is_schedule
     common.progress(options, "checking the cluster")
     try:
         result = bind.bind_stack(
@@ -275,7 +289,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
             ask,
             is_asked=questions.can_ask(options),
             asked=ask.questions,
-            next_verbs=() if is_schedule or is_clone else bind.NEXT_VERBS,
+            next_verbs=bind.NEXT_VERBS if deploys_here and not is_clone else (),
             has_job=bool(options.job_kubeconfig),
         )
     except ClusterError as error:
@@ -286,17 +300,18 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
         _print(backend.record(root, url, has_schedule=is_schedule))
     if is_full_pipeline and file.path.exists():
         _print(pipeline_files.write(root, stack, options.ci))
-    _print(backend.advice(root, environment, has_pipeline=is_full_pipeline))
     try:
         # The job of a schedule installs Pulumi itself.
         if options.install_pulumi or not is_schedule:
             _print(tools.provide(environment, ask, agreed=options.install_pulumi))
     finally:
         _print([result.text])
+    _print_apart(backend.advice(root, environment, has_pipeline=is_full_pipeline))
+    _warn_of_misfits(file, environment)
     if is_schedule:
         _write_schedule(file, options, environment, result)
     if is_clone:
-        _print(_clone_advice(stack, deploys_next=result.is_ready and not is_schedule))
+        _print(_clone_advice(stack, deploys_next=result.is_ready and deploys_here))
     _warn_script(stack, result)
     return result.exit_code
 
@@ -373,6 +388,12 @@ def _offer_component(root: Path) -> None:
 def _print(lines: Iterable[str]) -> None:
     for line in lines:
         print(screen.wrapped(line, sys.stdout), flush=True)
+
+
+def _print_apart(lines: Iterable[str]) -> None:
+    """Print a paragraph after an empty line, unless it has no lines."""
+    if paragraph := list(lines):
+        _print(["", *paragraph])
 
 
 def _overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -> dict[str, object]:

@@ -206,7 +206,10 @@ class ApiRules(HostRules):
         # Of foreign resources, only those of a stack with this stack's name have that label.
         is_of_namesake = STACK_ID_LABEL in other.labels
         if is_of_namesake and not stack:
-            return "a stack with this name and another id created it. See the warning StackRebuilt"
+            return (
+                "a stack with this name and another id created it. Remove the host from that stack."
+                f" If that was this stack, see {wording.command('help')} state#a-new-cluster"
+            )
         if not name or is_of_namesake:
             return way_out
         if (other.pangolin_id.private or applicant.is_private) and not stack:

@@ -31,7 +31,8 @@ def write(forge, only, stack="prod"):
     if only == "schedule":
         settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
         home = {"HOME": str(Path.cwd())}
-        return list(single_workflows.schedule(Path.cwd(), stack, forge, settings, home))
+        given = Path.cwd(), stack, forge, settings, home
+        return [*single_workflows.schedule(*given), *single_workflows.what_to_store(*given)]
     return list(pipeline_files.write(Path.cwd(), stack, forge))
 
 

@@ -37,7 +37,15 @@ def review(forge="github", *flags):
 def schedule(forge="github", stack="prod", given=(), **variables):
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic", **dict(given)}, {})
     environment = {"HOME": str(Path.cwd()), **variables}
-    return "\n".join(single_workflows.schedule(Path.cwd(), stack, forge, settings, environment))
+    arguments = Path.cwd(), stack, forge, settings, environment
+    lines = [*single_workflows.schedule(*arguments), *single_workflows.what_to_store(*arguments)]
+    return "\n".join(lines)
+
+
+def misfits(given=(), **variables):
+    settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic", **dict(given)}, {})
+    environment = {"HOME": str(Path.cwd()), **variables}
+    return "\n".join(single_workflows.misfits(Path.cwd(), "prod", settings, environment))
 
 
 def files():
@@ -159,6 +167,31 @@ def test_the_schedule_names_only_the_secrets_that_the_stack_needs(variables, mor
     assert names == {"KUBECONFIG_WRITE", "PANGOLIN_API_KEY", *more}
     assert ("--state-namespace=pic" in text) == is_in_cluster
     assert "hidden" not in text + said
+
+
+@pytest.mark.parametrize("forge", ["github", "gitlab", "gitea"])
+def test_a_kept_schedule_is_described_as_it_is_and_named_once_the_register_has_moved(forge):
+    schedule(forge, given={"registerNamespace": "kube-system"})
+
+    assert "in the namespace kube-system" in schedule(forge)
+    assert says(misfits(), "kube-system", f"--ci {forge} --only schedule")
+    assert misfits({"registerNamespace": "kube-system"}) == ""
+
+
+def test_a_schedule_does_not_fit_a_new_target_or_a_shared_backend():
+    schedule()
+    both = {"targets": "pangolin-api,pihole", "piholeUrl": "https://dns.example"}
+
+    assert says(misfits(both, PULUMI_BACKEND_URL="s3://states"), "PIHOLE_PASSWORD", "shared")
+    assert "PIHOLE_PASSWORD" not in schedule(given=both)
+
+
+@pytest.mark.parametrize("forge", ["github", "gitea"])
+def test_only_githubs_review_says_what_a_fork_may_do(forge):
+    review(forge)
+
+    (text,) = files().values()
+    assert ("fork" in text) == (forge == "github")
 
 
 def test_a_second_stack_has_its_own_secrets_also_when_init_is_repeated():

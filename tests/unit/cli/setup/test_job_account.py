@@ -39,7 +39,8 @@ def test_a_failed_check_and_a_server_without_tls_get_no_account(  # noqa: PLR091
 
     assert main(words, {**ENVIRONMENT, "HOME": str(Path.cwd())}) == code
 
-    assert fact in "".join(capsys.readouterr())
+    said = "".join(capsys.readouterr())
+    assert (fact in said, "Store the secrets" in said) == (True, False)
     assert ({it.path for it in api.requests if it.method != "GET"}, file.exists()) == (
         {REVIEWS_PATH},
         False,

@@ -44,6 +44,8 @@ def is_ready(api: Api, tunnels: Sequence[str] = ("net",)) -> None:
     api.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
     objects = [{"metadata": {"namespace": it, "name": "default"}} for it in tunnels]
     api.set_objects(f"{PANGOLIN}/pangolintunnels", *objects)
+    for kind in kinds:
+        api.answers[f"{PANGOLIN}/namespaces/net/{kind}"] = api.answers[f"{PANGOLIN}/{kind}"]
 
 
 def test_init_writes_the_stack_file_and_prints_the_next_steps(
@@ -427,3 +429,23 @@ def test_without_a_cluster_init_says_that_it_wrote_nothing(root: Path, capsys: C
 
     assert (code, out, list(root.iterdir())) == (5, "", [])
     assert says(err, "KUBECONFIG", "no file")
+
+
+def test_without_a_state_backend_init_does_not_propose_to_deploy(root, capsys, api):
+    is_ready(api)
+    words = ("init", "--ci", "gitea", "--tunnel-namespace", "net")
+
+    code, out, _ = run_pic(capsys, *words, HOME=str(root), PATH="")
+
+    assert (code, "Next:" in out) == (0, False)
+    assert "PULUMI_BACKEND_URL" in out.splitlines()[-1]
+
+
+def test_a_plain_init_names_the_schedule_that_its_flag_has_outdated(root, capsys, api):
+    is_ready(api)
+    words = ("init", "--tunnel-namespace", "net")
+    run_pic(capsys, *words, "--ci=github", "--only=schedule", HOME=str(root), PATH="")
+
+    _, out, _ = run_pic(capsys, *words, "--register-namespace", "pic", HOME=str(root), PATH="")
+
+    assert "pic-schedule-prod.yml no longer fits" in out
