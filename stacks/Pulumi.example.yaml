@@ -29,7 +29,7 @@ config:
   # pic:tenants: one
   # pic:maxWeakened: 0
 
-  # A new host waits if pic cannot be sure of its protection. The default only warns.
+  # Exposes no new host or path if pic cannot be sure of its protection. Stricter than the default.
   pic:foreignProtection: hold
 
   # The kubeconfig context. Without it, pic uses the current context.

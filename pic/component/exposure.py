@@ -123,19 +123,21 @@ class Exposure(pulumi.ComponentResource):
             name: With project and stack, it says whose the hosts are. A new name needs an alias.
             ingresses: The Ingresses and HTTPRoutes to expose, or charts and groups that have them.
                 Without it, pic exposes all of its classes in the cluster.
-            ingress_classes: The classes of the Ingresses that pic exposes. Add "" to the list to
-                include Ingresses without a class, provided that the cluster's default class matches
-                a pattern. Allowed: one or more class name patterns, where * and ? match, as a list
-                or separated by commas.
+            ingress_classes: The classes of the Ingresses that pic exposes. To expose Ingresses
+                without a class too, add "" to the list. That works only if the default IngressClass
+                of the cluster also matches the list. Allowed: one or more class name patterns,
+                where * and ? match, as a list or separated by commas.
             namespaces: The namespaces in which pic reads Ingresses and Services. Empty means all
                 namespaces. pic also ignores objects of other namespaces in manifest files. Allowed:
                 namespace names, as a list or separated by commas.
-            default_tunnel: The site for class pangolin, and for every class that does not start
-                with pangolin-. With an operator, it is the name of a tunnel. Allowed: the name of a
-                tunnel, the niceId or name of a site, or a list of sites.
-            tunnel_class_mapping: The site or tunnel for class pangolin-SUFFIX. Without an entry,
-                pic uses the suffix as its name. Allowed: a map from class suffix to tunnel name, or
-                suffix=tunnel pairs, one per line or separated by commas.
+            default_tunnel: The site through which Pangolin reaches the Ingresses of the class
+                pangolin, and of every other class that does not start with pangolin-. With an
+                operator, this is the name of a PangolinTunnel. Allowed: the name of a tunnel, the
+                niceId or name of a site, or a list of sites.
+            tunnel_class_mapping: The site for each class pangolin-SUFFIX. With office: berlin, the
+                class pangolin-office uses the site berlin. Without that entry, it uses the site
+                office. Allowed: a map from class suffix to tunnel name, or suffix=tunnel pairs, one
+                per line or separated by commas.
             tunnel_namespace: The namespace of the operator's tunnels. Only the platform team should
                 create tunnels there. If it is not set, existing hosts keep their tunnels, and a new
                 host needs a tunnel in tunnel_namespaces. Allowed: a namespace name.
@@ -148,91 +150,98 @@ class Exposure(pulumi.ComponentResource):
                 the Service says otherwise. Allowed: http or https.
             cluster_domain: The DNS domain of the cluster, which is the last part of each Service
                 address. Allowed: a DNS name such as cluster.local.
-            domains: Base domains at which pic splits a host into subdomain and domain, when no
-                verified domain of the organisation matches. Allowed: DNS names without wildcards
-                (Unicode names as xn--…), as a list or separated by commas.
-            host_policy: The hosts that each namespace may use. Once it is set, a namespace that it
-                does not list may use none. Allowed: a map from namespace to host patterns such as
-                app.example.com or *.example.com.
-            allow_external_name: Allow every namespace to expose any DNS name and port through a
-                Service of type ExternalName. This never allows an IPv4 address.
+            domains: Further base domains, such as example.com, at which pic splits a host into
+                subdomain and domain. pic uses them only if no verified domain of the organisation
+                matches the host. Allowed: DNS names without wildcards (Unicode names as xn--…), as
+                a list or separated by commas.
+            host_policy: The hosts that each namespace may use, as in shop: [shop.example.com]. Once
+                this is set, a namespace that it does not list may use no host. Allowed: a map from
+                namespace to host patterns such as app.example.com or *.example.com.
+            allow_external_name: Let the Ingresses of every namespace lead to any DNS name and port,
+                through a Service of the type ExternalName. An IPv4 address still needs
+                address_policy.
             resource_schema: The form of PangolinResource that pic writes. auto follows the
                 installed CRD. Allowed: auto, targets or target.
             path_routing: Set it to trusted if your operator can send the paths of one host to
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
-            foreign_protection: What pic does with a host that only another controller's annotations
-                protect. warn exposes the host with a warning, hold does not expose a new host or
-                path, and ignore exposes it silently. With hold, a new host also waits for every
-                unknown annotation with pic's prefix. The setting also applies to a proxy's external
-                checks, and to a proxy whose policies pic cannot read. See migrating.md. Allowed:
-                warn, hold or ignore.
+            foreign_protection: What pic does with a public host that relies on another controller's
+                login or allow list, such as nginx's auth-url, which Pangolin does not apply. If
+                this is not set, pic refuses a new host, and warns about a host that is already
+                exposed. warn also exposes a new host, and ignore does so without a warning. hold is
+                stricter than the default. See migrating.md#protection-that-pangolin-does-not-apply.
+                Allowed: warn, hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
-            tenants: With many, one namespace cannot take a host from another without approval. With
-                one, hosts move freely between namespaces, which suits a cluster with a single team,
-                such as a home lab. With one, hosts can also lose their login without approval,
-                unless you set max_weakened to 0. Allowed: many or one.
+            tenants: Whether pic protects the hosts of one namespace from the others. With many, a
+                host moves to another namespace only if you approve. With one, hosts move freely,
+                and can also lose their login without approval. Set max_weakened to 0 to prevent
+                that loss. See settings.md#one-team. Allowed: many or one.
             register_namespace: The namespace of the register, which is pic's record of which
-                namespace owns which host. Only the platform team may write there. Empty means
-                tunnel_namespace. Allowed: a namespace name.
+                namespace owns which host. Empty means tunnel_namespace. See
+                concepts.md#the-register. Allowed: a namespace name.
             stack_id: An id that distinguishes this stack from other stacks with the same name.
                 Allowed: 8 to 32 hexadecimal digits, in quotes.
             max_removals: The number of hosts that pic may remove without approval within
-                removal_window, both per namespace and in total. The limit is the larger of this
-                number and max_removal_ratio.
-            max_removal_ratio: The share of the hosts in the register that pic may remove without
-                approval within removal_window. The limit is the larger of this share and
-                max_removals. Allowed: a number from 0 to 1.
-            removal_window: The time over which pic counts the hosts that it removes. Allowed: a
-                duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds.
-            ephemeral: The namespaces of preview environments. Hosts that pic removes there count
-                towards no limit, and pic does not remember their protection. Allowed: namespace
-                name patterns, where * and ? match, as a list or separated by commas.
-            max_weakened: The number of hosts whose protection one run may weaken without approval.
-                The default is 0. If tenants is one, the default is the limit for removals, which is
-                normally 5 hosts or 20 percent.
+                removal_window, both per namespace and in total. If max_removal_ratio allows more
+                hosts, that limit applies.
+            max_removal_ratio: The share of the stack's hosts that pic may remove without approval
+                within removal_window. With 0.2, that is 20 of 100 hosts. If max_removals allows
+                more hosts, that limit applies. Allowed: a number from 0 to 1.
+            removal_window: The period in which removed hosts count towards max_removals and
+                max_removal_ratio. Allowed: a duration from 1s to 720h, such as 30s, 5m or 1h30m, or
+                a number of seconds.
+            ephemeral: The namespaces of preview environments, such as pr-*. Their hosts do not
+                count towards the limit on removals. pic also forgets the login of a host that it
+                removes there, so the host can return as a public one without approval. Allowed:
+                namespace name patterns, where * and ? match, as a list or separated by commas.
+            max_weakened: The number of hosts that may lose protection, such as their login, in one
+                run without approval. The default is 0. If tenants is one, the default is the limit
+                on removals, which is normally 5 hosts or 20 percent.
             max_moves: The number of hosts that one run may move to another namespace without
-                approval, unless host_policy permits the move. The default is 0. If tenants is one,
-                there is no limit by default.
-            move_after: How long the name of a removed host stays reserved for its namespace. The
-                default is 24h, or 0 if tenants is one. pic remembers the host's protection for 30
-                days in either case. Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or
-                1h30m, or a number of seconds.
-            max_retargeted: The number of hosts whose tunnel, address or port one run may change
-                without approval. The limit is the larger of this number and 30 percent of the hosts
-                in the register.
-            acknowledge: Approves exactly the changes that an earlier run held or refused. Allowed:
-                a hexadecimal digest that an earlier run printed, in quotes, or a list of such
-                digests.
+                approval. A move that host_policy permits does not count. The default is 0. If
+                tenants is one, there is no limit by default.
+            move_after: How long the name of a removed host stays reserved for its namespace, so
+                that another namespace needs an approval to use the name. The default is 24h, or 0
+                if tenants is one. Whatever the value, pic remembers for 30 days that the host had a
+                login. Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a
+                number of seconds.
+            max_retargeted: The number of hosts that one run may send to another site, address or
+                port without approval. If 30 percent of the stack's hosts are more, that limit
+                applies.
+            acknowledge: Approves a held change or a refused run. The value is the digest that pic
+                has printed for it. Allowed: a hexadecimal digest that an earlier run printed, in
+                quotes, or a list of such digests.
             cluster_id: The only cluster that this stack may change. Allowed: the uid of the
                 namespace kube-system.
-            adopt: Take over the objects of the earlier controller, which was written in Go. See
-                migrating.md.
+            adopt: Take over the PangolinResources of pangolin-ingress-controller, the predecessor
+                of pic that was written in Go. See operator.md#from-the-go-controller.
             events: Write Kubernetes Events on the Ingresses, so that their owners see the result.
-            ingress_status: The name or address of Pangolin. pic writes it to the status of each
-                exposed Ingress, so that Argo CD and similar tools consider the Ingress healthy. See
-                deploying.md. Allowed: off, a DNS name or an IP address.
+            ingress_status: The DNS name or IP address of your Pangolin server. pic writes it to the
+                status of each exposed Ingress, so that Argo CD and similar tools consider the
+                Ingress healthy. See deploying.md. Allowed: off, a DNS name or an IP address.
             targets: The systems that pic deploys to. pangolin-api uses Pangolin's Integration API,
                 pangolin creates objects for the Pangolin operator, and pihole creates DNS records.
                 Allowed: pangolin, pangolin-api and pihole, as a list or separated by commas; only
                 one of the first two.
-            owner_references: Let Kubernetes delete pic's objects together with their Ingress. With
-                false, pic deletes them itself, and its removal limits apply.
+            owner_references: With true, Kubernetes deletes a PangolinResource as soon as its
+                Ingress is deleted. With false, pic deletes the PangolinResource, and holds removals
+                beyond its limit.
             sources: The kinds of object that pic takes hosts from. httproute needs gateways. See
                 gateway-api.md. Allowed: one or more of ingress and httproute, as a list or
                 separated by commas.
-            gateways: The Gateways whose HTTPRoutes pic exposes. The first entry that matches
-                applies. Allowed: a list of namespace/name patterns, or of maps with gateway (a
-                pattern), tunnel, target (routes or gateway), service (name:port, only with target
-                gateway), scheme (http or https), status (require or ignore) and trusted (only with
-                target gateway; a list of middleware@provider, Kind namespace/name, annotation=value
-                or GatewayClass name).
-            controllers: Your ingress controllers. An Ingress of such a class goes out through its
-                controller if its annotation pangolin.ingress.k8s.io/enabled is true. See
-                keep-your-ingress-controller.md. Allowed: a list of maps with class, service
-                (namespace/name:port), and optionally tunnel, scheme (http or https) and trusted (a
-                list of middleware@provider, Kind namespace/name, annotation=value or IngressClass
-                name).
+            gateways: The Gateways whose HTTPRoutes pic exposes. If several entries match a Gateway,
+                pic uses the first. See gateway-api.md#settings-of-a-gateway. Allowed: a list of
+                namespace/name patterns, or of maps with gateway (a pattern), tunnel, target (routes
+                or gateway), service (name:port, only with target gateway), scheme (http or https),
+                status (require or ignore) and trusted (only with target gateway; a list of
+                middleware@provider, Kind namespace/name, annotation=value or GatewayClass name).
+            controllers: The ingress controllers that stay in front of your applications, such as
+                Traefik. pic exposes an Ingress of such a class only if it has the annotation
+                pangolin.ingress.k8s.io/enabled: "true". Pangolin then sends its requests to the
+                controller. See keep-your-ingress-controller.md. Allowed: a list of maps with class,
+                service (namespace/name:port), and optionally tunnel, scheme (http or https) and
+                trusted (a list of middleware@provider, Kind namespace/name, annotation=value or
+                IngressClass name).
             pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
                 for the target pangolin-api. Allowed: an http or https URL without user, password
                 and query.
@@ -240,38 +249,40 @@ class Exposure(pulumi.ComponentResource):
                 target pangolin-api. Allowed: the id of an organisation in Pangolin.
             pangolin_ca: A PEM file with certificates that pic trusts when it connects to Pangolin's
                 Integration API. Allowed: a path.
-            deep_read_hours: After this many hours, the next run reads every resource in Pangolin
-                individually. This finds changed paths and blocks, which Pangolin's list does not
-                show. 0 reads everything in every run.
-            read_secrets: Read passwords, PINs and credentials for basic authentication from the
-                labelled Secrets that annotations name, for the target pangolin-api. pic then needs
-                the permission to get Secrets. See access.md.
-            port_policy: The public ports that the Services of each namespace may take, for the
-                target pangolin-api. A namespace that it does not list may take none. See
-                routing.md. Allowed: a map from namespace to ports from 1 to 65535 with their
-                protocol, such as tcp:15432, or to ranges with the lower port first, such as
-                udp:5000-5010.
-            take_over: The hosts and ports whose existing resources in Pangolin pic takes over,
-                although it did not create them, for the target pangolin-api. See migrating.md.
-                Allowed: hosts without wildcards, and single ports such as tcp:15432, as a list or
-                separated by commas.
-            default_login: Require Pangolin's login on each new host that has no annotation for a
-                login. Hosts that are already public stay public. To opt out, set the annotation
+            deep_read_hours: After this many hours, the next run reads every detail of pic's
+                resources from Pangolin. That run finds edits in the dashboard that other runs miss,
+                such as a changed path. With 0, every run reads every detail.
+            read_secrets: Let pic read the Secrets that annotations such as password-secret-ref
+                name, for the target pangolin-api. pic then needs the permission to get Secrets. See
+                access.md.
+            port_policy: The public ports that the Services of each namespace may open, as in shop:
+                [tcp:15432], for the target pangolin-api. A namespace that is not listed may open no
+                port. See routing.md#open-a-port. Allowed: a map from namespace to ports from 1 to
+                65535 with their protocol, such as tcp:15432, or to ranges with the lower port
+                first, such as udp:5000-5010.
+            take_over: The hosts and ports that already exist in Pangolin, for example from its
+                dashboard, and that pic should manage from now on. This needs the target
+                pangolin-api. See migrating.md#take-over-a-host. Allowed: hosts without wildcards,
+                and single ports such as tcp:15432, as a list or separated by commas.
+            default_login: Require SSO on each new host whose Ingress asks for no login. Hosts that
+                are already public stay public. To make a new host public, set the annotation
                 pangolin.ingress.k8s.io/sso to "false".
             pihole_url: The URL of Pi-hole. Allowed: an http or https URL without user, password and
                 query.
-            pihole_target_ip: The address in DNS records, unless an annotation of the Ingress sets
-                another one. With status, or without a value, a record gets the address of its
-                ingress controller or Gateway. Allowed: an IPv4 address, or status.
+            pihole_target_ip: The address to which DNS records point, unless an annotation of the
+                Ingress sets another address. With the value status, or without a value, a record
+                points to the ingress controller or Gateway of its host. Allowed: an IPv4 address,
+                or status.
             pihole_allow_addresses: Loopback, link-local, multicast and unspecified addresses that
                 DNS records may use. pic refuses such addresses unless they are listed here.
                 Allowed: IP addresses and networks, as a list or separated by commas.
-            pihole_api: The Pi-hole API that pic uses. Allowed: v6 or dns-local.
-            pihole_take_over: Take over existing DNS records that this stack did not create. With
-                the value pic, these are the records that pic created in another cluster or for
-                another stack. With all, they are all records that no other stack of this cluster
-                created. With either value, the records of this stack's id in another cluster become
-                its own. Allowed: pic, all or none; true is all, false is none.
+            pihole_api: The API through which pic talks to Pi-hole. Pi-hole 6 needs v6. Allowed: v6
+                or dns-local.
+            pihole_take_over: Which existing DNS records pic may take over if an Ingress asks for
+                their name. With pic, these are records that any stack of pic has created, for
+                example in a former cluster. With all, they include records made by hand, but not
+                those of another stack in this cluster. Allowed: pic, all or none; true is all,
+                false is none.
             pihole_annotate: Annotate each Ingress with the hosts that pic registered in Pi-hole.
             pihole_ca: A PEM file with certificates that pic trusts when it connects to Pi-hole.
                 Allowed: a path.
@@ -279,13 +290,14 @@ class Exposure(pulumi.ComponentResource):
                 the URL. Allowed: a DNS name such as pi.hole.
             pihole_insecure: Accept any certificate from Pi-hole. Whoever can intercept the
                 connection can then read the password.
-            address_policy: The addresses and ports that each namespace may expose through a Service
-                of type ExternalName. See migrating.md. Allowed: a map from namespace to DNS names
-                or IPv4 addresses with their port, such as nas.lan:5000 or 192.168.1.20:80.
-            cluster_sites: The sites that resolve the names of this cluster's Services. There, a
-                take-over may replace a Service's IP address by its name. A site that already has
-                such a name as a target counts without this setting. See migrating.md. Allowed: the
-                niceIds or names of sites, as a list or separated by commas.
+            address_policy: The machines outside the cluster that each namespace may expose through
+                a Service of the type ExternalName. See migrating.md#a-machine-outside-the-cluster.
+                Allowed: a map from namespace to DNS names or IPv4 addresses with their port, such
+                as nas.lan:5000 or 192.168.1.20:80.
+            cluster_sites: The sites whose newt runs in this cluster. When pic takes over a host of
+                such a site, it accepts a Service's name in place of that Service's IP address
+                without approval. See migrating.md#which-addresses-change. Allowed: the niceIds or
+                names of sites, as a list or separated by commas.
             opts: Pulumi's options. The cluster is that of their Kubernetes provider.
             **others: Refused, each with its reason.
 

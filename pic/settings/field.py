@@ -38,7 +38,10 @@ class PathRouting(StrEnum):
 
 
 class ForeignProtection(StrEnum):
-    """What to do about a host that only an annotation of another controller would protect."""
+    """What to do about a host that only an annotation of another controller would protect.
+
+    The default has no word. It is like WARN, but refuses a new host that would be public.
+    """
 
     WARN = "warn"
     HOLD = "hold"

@@ -254,8 +254,9 @@ class Settings:
             "one or more class name patterns, where * and ? match, as a list or separated by"
             " commas",
         ),
-        'The classes of the Ingresses that pic exposes. Add "" to the list to include Ingresses'
-        " without a class, provided that the cluster's default class matches a pattern.",
+        "The classes of the Ingresses that pic exposes. To expose Ingresses without a class too,"
+        ' add "" to the list. That works only if the default IngressClass of the cluster also'
+        " matches the list.",
     )
     namespaces: tuple[str, ...] = setting(
         (),
@@ -270,8 +271,9 @@ class Settings:
             readers.tunnel,
             "the name of a tunnel, the niceId or name of a site, or a list of sites",
         ),
-        "The site for class pangolin, and for every class that does not start with pangolin-. With"
-        " an operator, it is the name of a tunnel.",
+        "The site through which Pangolin reaches the Ingresses of the class pangolin, and of"
+        " every other class that does not start with pangolin-. With an operator, this is the name"
+        " of a PangolinTunnel.",
         environment=("PIC_DEFAULT_TUNNEL_NAME",),
     )
     tunnel_class_mapping: Mapping[str, str] = setting(
@@ -281,8 +283,8 @@ class Settings:
             "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
             " separated by commas",
         ),
-        "The site or tunnel for class pangolin-SUFFIX. Without an entry, pic uses the suffix as its"
-        " name.",
+        "The site for each class pangolin-SUFFIX. With office: berlin, the class pangolin-office"
+        " uses the site berlin. Without that entry, it uses the site office.",
         environment=("PIC_TUNNEL_CLASS_MAPPING",),
     )
     tunnel_namespace: str | None = setting(
@@ -326,8 +328,8 @@ class Settings:
             "DNS names without wildcards (Unicode names as xn--…), as a list or separated by"
             " commas",
         ),
-        "Base domains at which pic splits a host into subdomain and domain, when no verified"
-        " domain of the organisation matches.",
+        "Further base domains, such as example.com, at which pic splits a host into subdomain and"
+        " domain. pic uses them only if no verified domain of the organisation matches the host.",
     )
     # None allows every host, and an empty map allows none.
     host_policy: Mapping[str, tuple[str, ...]] | None = setting(
@@ -336,14 +338,17 @@ class Settings:
             map_of(readers.namespace, list_of(readers.host_pattern)),
             "a map from namespace to host patterns such as app.example.com or *.example.com",
         ),
-        "The hosts that each namespace may use. Once it is set, a namespace that it does not list"
-        " may use none.",
+        "The hosts that each namespace may use, as in shop: [shop.example.com]. Once this is set,"
+        " a namespace that it does not list may use no host.",
     )
     allow_external_name: bool = setting(
         False,
         _BOOLEAN,
-        "Allow every namespace to expose any DNS name and port through a Service of type"
-        " ExternalName. This never allows an IPv4 address.",
+        lambda: (
+            "Let the Ingresses of every namespace lead to any DNS name and port, through a"
+            " Service of the type ExternalName. An IPv4 address still needs"
+            f" {wording.setting('addressPolicy')}."
+        ),
     )
     resource_schema: ResourceSchema = setting(
         ResourceSchema.AUTO,
@@ -356,14 +361,15 @@ class Settings:
         "Set it to trusted if your operator can send the paths of one host to different backends."
         " pic then stops warning about them.",
     )
-    foreign_protection: ForeignProtection = setting(
-        ForeignProtection.WARN,
-        Values(one_of(ForeignProtection), "warn, hold or ignore"),
-        "What pic does with a host that only another controller's annotations protect. warn"
-        " exposes the host with a warning, hold does not expose a new host or path, and ignore"
-        " exposes it silently. With hold, a new host also waits for every unknown annotation with"
-        " pic's prefix. The setting also applies to a proxy's external checks, and to a proxy"
-        " whose policies pic cannot read. See migrating.md.",
+    # None is stricter than WARN only for new hosts. `Merger._claims_to_hold` has that rule.
+    foreign_protection: ForeignProtection | None = setting(
+        None,
+        Values(unless_empty(one_of(ForeignProtection), None), "warn, hold or ignore"),
+        "What pic does with a public host that relies on another controller's login or allow list,"
+        " such as nginx's auth-url, which Pangolin does not apply. If this is not set, pic refuses"
+        " a new host, and warns about a host that is already exposed. warn also exposes a new"
+        " host, and ignore does so without a warning. hold is stricter than the default. See"
+        " migrating.md#protection-that-pangolin-does-not-apply.",
     )
     operator_limit: int = setting(
         20,
@@ -375,10 +381,10 @@ class Settings:
         Tenants.MANY,
         Values(one_of(Tenants), "many or one"),
         lambda: (
-            "With many, one namespace cannot take a host from another without approval. With one,"
-            " hosts move freely between namespaces, which suits a cluster with a single team, such"
-            " as a home lab. With one, hosts can also lose their login without approval, unless"
-            f" you set {wording.setting('maxWeakened')} to 0."
+            "Whether pic protects the hosts of one namespace from the others. With many, a host"
+            " moves to another namespace only if you approve. With one, hosts move freely, and"
+            f" can also lose their login without approval. Set {wording.setting('maxWeakened')} to"
+            " 0 to prevent that loss. See settings.md#one-team."
         ),
     )
     register_namespace: str = setting(
@@ -386,8 +392,8 @@ class Settings:
         Values(unless_empty(readers.namespace, ""), "a namespace name"),
         lambda: (
             "The namespace of the register, which is pic's record of which namespace owns which"
-            " host. Only the platform team may write there. Empty means"
-            f" {wording.setting('tunnelNamespace')}."
+            f" host. Empty means {wording.setting('tunnelNamespace')}. See"
+            " concepts.md#the-register."
         ),
     )
     stack_id: str = setting(
@@ -403,21 +409,26 @@ class Settings:
         _WHOLE_NUMBER,
         lambda: (
             "The number of hosts that pic may remove without approval within"
-            f" {wording.setting('removalWindow')}, both per namespace and in total. The limit is"
-            f" the larger of this number and {wording.setting('maxRemovalRatio')}."
+            f" {wording.setting('removalWindow')}, both per namespace and in total. If"
+            f" {wording.setting('maxRemovalRatio')} allows more hosts, that limit applies."
         ),
     )
     max_removal_ratio: float = setting(
         0.2,
         Values(readers.ratio, "a number from 0 to 1"),
         lambda: (
-            "The share of the hosts in the register that pic may remove without approval within"
-            f" {wording.setting('removalWindow')}. The limit is the larger of this share and"
-            f" {wording.setting('maxRemovals')}."
+            "The share of the stack's hosts that pic may remove without approval within"
+            f" {wording.setting('removalWindow')}. With 0.2, that is 20 of 100 hosts. If"
+            f" {wording.setting('maxRemovals')} allows more hosts, that limit applies."
         ),
     )
     removal_window: timedelta = setting(
-        timedelta(hours=24), _DURATION, "The time over which pic counts the hosts that it removes."
+        timedelta(hours=24),
+        _DURATION,
+        lambda: (
+            f"The period in which removed hosts count towards {wording.setting('maxRemovals')}"
+            f" and {wording.setting('maxRemovalRatio')}."
+        ),
     )
     ephemeral: tuple[str, ...] = setting(
         (),
@@ -425,41 +436,43 @@ class Settings:
             list_of(_NAMESPACE_PATTERN),
             "namespace name patterns, where * and ? match, as a list or separated by commas",
         ),
-        "The namespaces of preview environments. Hosts that pic removes there count towards no"
-        " limit, and pic does not remember their protection.",
+        "The namespaces of preview environments, such as pr-*. Their hosts do not count towards"
+        " the limit on removals. pic also forgets the login of a host that it removes there, so"
+        " the host can return as a public one without approval.",
     )
     max_weakened: int | None = setting(
         None,
         _OPTIONAL_NUMBER,
         lambda: (
-            "The number of hosts whose protection one run may weaken without approval. The default"
-            f" is 0. If {wording.setting('tenants')} is one, the default is the limit for"
-            " removals, which is normally 5 hosts or 20 percent."
+            "The number of hosts that may lose protection, such as their login, in one run"
+            f" without approval. The default is 0. If {wording.setting('tenants')} is one, the"
+            " default is the limit on removals, which is normally 5 hosts or 20 percent."
         ),
     )
     max_moves: int | None = setting(
         None,
         _OPTIONAL_NUMBER,
         lambda: (
-            "The number of hosts that one run may move to another namespace without approval,"
-            f" unless {wording.setting('hostPolicy')} permits the move. The default is 0. If"
-            f" {wording.setting('tenants')} is one, there is no limit by default."
+            "The number of hosts that one run may move to another namespace without approval. A"
+            f" move that {wording.setting('hostPolicy')} permits does not count. The default is 0."
+            f" If {wording.setting('tenants')} is one, there is no limit by default."
         ),
     )
     move_after: timedelta | None = setting(
         None,
         Values(unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
         lambda: (
-            "How long the name of a removed host stays reserved for its namespace. The default is"
-            f" 24h, or 0 if {wording.setting('tenants')} is one. pic remembers the host's"
-            " protection for 30 days in either case."
+            "How long the name of a removed host stays reserved for its namespace, so that"
+            " another namespace needs an approval to use the name. The default is 24h, or 0 if"
+            f" {wording.setting('tenants')} is one. Whatever the value, pic remembers for 30 days"
+            " that the host had a login."
         ),
     )
     max_retargeted: int = setting(
         10,
         _WHOLE_NUMBER,
-        "The number of hosts whose tunnel, address or port one run may change without approval."
-        " The limit is the larger of this number and 30 percent of the hosts in the register.",
+        "The number of hosts that one run may send to another site, address or port without"
+        " approval. If 30 percent of the stack's hosts are more, that limit applies.",
     )
     # In quotes, because YAML reads digests such as 123456789012 and 1234567890e1 as numbers.
     acknowledge: str = setting(
@@ -469,7 +482,8 @@ class Settings:
             "a hexadecimal digest that an earlier run printed, in quotes, or a list of such"
             " digests",
         ),
-        "Approves exactly the changes that an earlier run held or refused.",
+        "Approves a held change or a refused run. The value is the digest that pic has printed"
+        " for it.",
         environment=("PIC_ACKNOWLEDGE",),
     )
     cluster_id: str = setting(
@@ -480,13 +494,14 @@ class Settings:
     adopt: bool = setting(
         False,
         _BOOLEAN,
-        "Take over the objects of the earlier controller, which was written in Go. See"
-        " migrating.md.",
+        "Take over the PangolinResources of pangolin-ingress-controller, the predecessor of pic"
+        " that was written in Go. See operator.md#from-the-go-controller.",
     )
     adopt_from: str = setting(
         "",
         Values(unless_empty(_STACK, ""), "a stack name"),
-        "An earlier stack of this project. pic takes over its hosts. See state.md.",
+        "The name of another stack of this project, whose hosts this stack takes over. Use it to"
+        " rename a stack. See state.md#to-another-name.",
         not_in_component=(
             "a component cannot take over a stack of pic. Keep that stack, or destroy it first"
         ),
@@ -512,8 +527,9 @@ class Settings:
     ingress_status: str = setting(
         "",
         Values(_ingress_status, "off, a DNS name or an IP address"),
-        "The name or address of Pangolin. pic writes it to the status of each exposed Ingress, so"
-        " that Argo CD and similar tools consider the Ingress healthy. See deploying.md.",
+        "The DNS name or IP address of your Pangolin server. pic writes it to the status of each"
+        " exposed Ingress, so that Argo CD and similar tools consider the Ingress healthy. See"
+        " deploying.md.",
     )
     targets: tuple[TargetName, ...] = setting(
         (TargetName.PANGOLIN,),
@@ -547,8 +563,8 @@ class Settings:
     owner_references: bool = setting(
         True,
         _BOOLEAN,
-        "Let Kubernetes delete pic's objects together with their Ingress. With false, pic deletes"
-        " them itself, and its removal limits apply.",
+        "With true, Kubernetes deletes a PangolinResource as soon as its Ingress is deleted. With"
+        " false, pic deletes the PangolinResource, and holds removals beyond its limit.",
     )
     unpublish: Unpublish = setting(
         Unpublish.OFF,
@@ -568,8 +584,9 @@ class Settings:
     lock_timeout: timedelta = setting(
         timedelta(minutes=30),
         _DURATION,
-        "The age at which pic treats a state lock as stale, if the run that took the lock left no"
-        " record here.",
+        "The age at which pic treats a lock on Pulumi's state as stale, if pic cannot check"
+        " whether the run that took the lock is still alive. That is so for a run on another"
+        " machine.",
         not_in_component=(
             "the state lock belongs to your own stack. Remove this setting, and release a stale"
             " lock with pulumi cancel"
@@ -578,11 +595,8 @@ class Settings:
     keep_history: int = setting(
         50,
         _WHOLE_NUMBER,
-        lambda: (
-            f"The number of history entries and backups that {wording.command('up')}, the watcher"
-            " and runs under the Pulumi Kubernetes Operator keep. Any other pulumi up deletes"
-            " older ones only if you set this."
-        ),
+        "How many history entries and backups of Pulumi's state pic keeps. A plain pulumi up"
+        " deletes older ones only if you set this yourself.",
         not_in_component=(
             "the history belongs to your own stack, and pic does not prune it. Remove this setting"
         ),
@@ -591,9 +605,9 @@ class Settings:
         24,
         _WHOLE_NUMBER,
         lambda: (
-            f"In a large stack, {wording.deployer()} passes only the changed hosts to Pulumi."
-            " After this many hours, the next run passes all hosts, as a check. 0 passes all hosts"
-            " in every run."
+            f"In a large stack, {wording.deployer()} saves time by passing only the changed hosts"
+            " to Pulumi. After this many hours, the next run passes all hosts, as a check. With"
+            " 0, every run passes all hosts."
         ),
         not_in_component=(
             "a component passes every host to Pulumi in every run. Remove this setting"
@@ -603,8 +617,9 @@ class Settings:
         100,
         _WHOLE_NUMBER,
         lambda: (
-            f"How many milliseconds {wording.command('watch')} waits after a single change. Each"
-            " further change of a burst doubles the time."
+            f"How many milliseconds {wording.command('watch')} waits for further changes in the"
+            " cluster before it deploys. Each further change doubles the wait, up to"
+            f" {wording.setting('quietMaxMs')}."
         ),
         not_in_component=_NO_WATCHER,
     )
@@ -612,8 +627,8 @@ class Settings:
         2000,
         _WHOLE_NUMBER,
         lambda: (
-            f"The longest time that {wording.command('watch')} waits after a change, in"
-            " milliseconds. A removal always waits this long."
+            f"The most milliseconds that {wording.command('watch')} waits for further changes"
+            " before it deploys. It always waits this long before it removes a host."
         ),
         not_in_component=_NO_WATCHER,
     )
@@ -638,7 +653,8 @@ class Settings:
             " list of middleware@provider, Kind namespace/name, annotation=value or GatewayClass"
             " name)",
         ),
-        "The Gateways whose HTTPRoutes pic exposes. The first entry that matches applies.",
+        "The Gateways whose HTTPRoutes pic exposes. If several entries match a Gateway, pic uses"
+        " the first. See gateway-api.md#settings-of-a-gateway.",
     )
     controllers: tuple[ControllerEntry, ...] = setting(
         (),
@@ -648,9 +664,10 @@ class Settings:
             " scheme (http or https) and trusted (a list of middleware@provider, Kind"
             " namespace/name, annotation=value or IngressClass name)",
         ),
-        "Your ingress controllers. An Ingress of such a class goes out through its controller if"
-        " its annotation pangolin.ingress.k8s.io/enabled is true. See"
-        " keep-your-ingress-controller.md.",
+        "The ingress controllers that stay in front of your applications, such as Traefik. pic"
+        " exposes an Ingress of such a class only if it has the annotation"
+        ' pangolin.ingress.k8s.io/enabled: "true". Pangolin then sends its requests to the'
+        " controller. See keep-your-ingress-controller.md.",
     )
     pangolin_url: str = setting(
         "",
@@ -675,16 +692,15 @@ class Settings:
     deep_read_hours: int = setting(
         24,
         _WHOLE_NUMBER,
-        "After this many hours, the next run reads every resource in Pangolin individually."
-        " This finds changed paths and blocks, which"
-        " Pangolin's list does not show. 0 reads everything in every run.",
+        "After this many hours, the next run reads every detail of pic's resources from Pangolin."
+        " That run finds edits in the dashboard that other runs miss, such as a changed path. With"
+        " 0, every run reads every detail.",
     )
     read_secrets: bool = setting(
         False,
         _BOOLEAN,
-        "Read passwords, PINs and credentials for basic authentication from the labelled Secrets"
-        " that annotations name, for the target pangolin-api. pic then needs the permission to"
-        " get Secrets. See access.md.",
+        "Let pic read the Secrets that annotations such as password-secret-ref name, for the"
+        " target pangolin-api. pic then needs the permission to get Secrets. See access.md.",
     )
     port_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
@@ -693,8 +709,9 @@ class Settings:
             "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432,"
             " or to ranges with the lower port first, such as udp:5000-5010",
         ),
-        "The public ports that the Services of each namespace may take, for the target"
-        " pangolin-api. A namespace that it does not list may take none. See routing.md.",
+        "The public ports that the Services of each namespace may open, as in shop: [tcp:15432],"
+        " for the target pangolin-api. A namespace that is not listed may open no port. See"
+        " routing.md#open-a-port.",
     )
     take_over: tuple[str, ...] = setting(
         (),
@@ -703,23 +720,24 @@ class Settings:
             "hosts without wildcards, and single ports such as tcp:15432, as a list or separated"
             " by commas",
         ),
-        "The hosts and ports whose existing resources in Pangolin pic takes over, although it did"
-        " not create them, for the target pangolin-api. See migrating.md.",
+        "The hosts and ports that already exist in Pangolin, for example from its dashboard, and"
+        " that pic should manage from now on. This needs the target pangolin-api. See"
+        " migrating.md#take-over-a-host.",
     )
     default_login: bool = setting(
         False,
         _BOOLEAN,
-        "Require Pangolin's login on each new host that has no annotation for a login. Hosts that"
-        " are already public stay public. To opt out, set the annotation"
+        "Require SSO on each new host whose Ingress asks for no login. Hosts that are already"
+        " public stay public. To make a new host public, set the annotation"
         ' pangolin.ingress.k8s.io/sso to "false".',
     )
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(
         "",
         Values(unless_empty(_target_ip, ""), f"an IPv4 address, or {FROM_STATUS}"),
-        "The address in DNS records, unless an annotation of the Ingress sets another one. With"
-        " status, or without a value, a record gets the address of its ingress controller or"
-        " Gateway.",
+        "The address to which DNS records point, unless an annotation of the Ingress sets another"
+        " address. With the value status, or without a value, a record points to the ingress"
+        " controller or Gateway of its host.",
         environment=("DEFAULT_TARGET_IP",),
     )
     pihole_allow_addresses: tuple[str, ...] = setting(
@@ -734,7 +752,7 @@ class Settings:
     pihole_api: PiholeApi = setting(
         PiholeApi.V6,
         Values(one_of(PiholeApi), "v6 or dns-local"),
-        "The Pi-hole API that pic uses.",
+        "The API through which pic talks to Pi-hole. Pi-hole 6 needs v6.",
     )
     pihole_take_over: TakeOver = setting(
         TakeOver.NONE,
@@ -742,10 +760,10 @@ class Settings:
             readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
             "pic, all or none; true is all, false is none",
         ),
-        "Take over existing DNS records that this stack did not create. With the value pic, these"
-        " are the records that pic created in another cluster or for another stack. With all, they"
-        " are all records that no other stack of this cluster created. With either value, the"
-        " records of this stack's id in another cluster become its own.",
+        "Which existing DNS records pic may take over if an Ingress asks for their name. With"
+        " pic, these are records that any stack of pic has created, for example in a former"
+        " cluster. With all, they include records made by hand, but not those of another stack in"
+        " this cluster.",
     )
     pihole_annotate: bool = setting(
         True, _BOOLEAN, "Annotate each Ingress with the hosts that pic registered in Pi-hole."
@@ -771,8 +789,8 @@ class Settings:
             "a map from namespace to DNS names or IPv4 addresses with their port, such as"
             " nas.lan:5000 or 192.168.1.20:80",
         ),
-        "The addresses and ports that each namespace may expose through a Service of type"
-        " ExternalName. See migrating.md.",
+        "The machines outside the cluster that each namespace may expose through a Service of the"
+        " type ExternalName. See migrating.md#a-machine-outside-the-cluster.",
     )
     cluster_sites: tuple[str, ...] = setting(
         (),
@@ -780,9 +798,9 @@ class Settings:
             list_of(readers.single_line),
             "the niceIds or names of sites, as a list or separated by commas",
         ),
-        "The sites that resolve the names of this cluster's Services. There, a take-over may"
-        " replace a Service's IP address by its name. A site that already has such a name as a"
-        " target counts without this setting. See migrating.md.",
+        "The sites whose newt runs in this cluster. When pic takes over a host of such a site, it"
+        " accepts a Service's name in place of that Service's IP address without approval. See"
+        " migrating.md#which-addresses-change.",
     )
 
     def reads(self, kind: str) -> bool:

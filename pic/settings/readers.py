@@ -384,7 +384,14 @@ def format_value(value: object) -> str:
         case Mapping():
             return ", ".join(f"{key}={item}" for key, item in sorted(value.items()))
         case timedelta():
-            seconds = int(value.total_seconds())
-            return f"{seconds}s" if seconds % 60 else f"{seconds // 60}m"
+            return _in_largest_unit(int(value.total_seconds()))
         case _:
             return str(value)
+
+
+def _in_largest_unit(seconds: int) -> str:
+    if seconds % 60:
+        return f"{seconds}s"
+    if seconds % 3600:
+        return f"{seconds // 60}m"
+    return f"{seconds // 3600}h"

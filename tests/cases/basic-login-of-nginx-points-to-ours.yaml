@@ -35,8 +35,7 @@ manifests: |
               port:
                 number: 80
 expect:
-  resources:
-    web.example.com: {}
+  resources: {}
   notices:
   - reason: ForeignProtection
     mentions: basic-auth-secret-ref

@@ -1,6 +1,6 @@
 what: A route whose Gateway is not in partial files is planned, and its SecurityPolicy is named.
 source: written for this case
-settings: {sources: httproute, gateways: edge/public}
+settings: {sources: httproute, gateways: edge/public, foreignProtection: warn}
 args: []
 manifests: |
   apiVersion: gateway.networking.k8s.io/v1

@@ -1,4 +1,4 @@
-what: A route that only newt-sidecar gives a login is public under pic, with a warning that names the annotation.
+what: A route that only newt-sidecar gives a login is refused, with a warning that names the annotation.
 source: https://github.com/home-operations/newt-sidecar
 settings:
   targets: pangolin-api
@@ -51,8 +51,7 @@ manifests: |
       - name: web
         port: 80
 expect:
-  resources:
-    wiki.example.com: {}
+  resources: {}
   notices:
   - reason: ForeignProtection
     object: apps/wiki

@@ -28,6 +28,7 @@ RESERVED = (
     *("host-header", "tls-server-name", "domain-name", "subdomain"),
     *("backend-scheme", "rewrite-path", "rewrite-type"),
 )
+_KEEPING_OUT = ("list", "login", "check")
 _ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 
 
@@ -65,6 +66,7 @@ class Ask(NamedTuple):
         gateway: The Gateway, for an HTTPRoute.
         is_proxied: Whether it asks for a way through a controller or a Gateway.
         has_list: Whether that proxy has an address list in front of it.
+        loses_filter: Whether it has a login or an address list of a proxy that it bypasses.
     """
 
     namespace: str
@@ -77,6 +79,7 @@ class Ask(NamedTuple):
     gateway: str = ""
     is_proxied: bool = False
     has_list: bool = False
+    loses_filter: bool = False
 
     @property
     def touched(self):
@@ -313,6 +316,7 @@ class Tenants:
             gateway=self.parents[ingress],
             is_proxied=bool(self.ways[ingress]),
             has_list=bool(self.ways[ingress]) and self.filter_of(ingress) == "list",
+            loses_filter=not self.ways[ingress] and self.filter_of(ingress) in _KEEPING_OUT,
         )
 
     def _relies_on_filter(self, ingress, settings):

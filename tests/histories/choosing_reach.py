@@ -261,7 +261,7 @@ class ReachChooser(Chooser):
 
     def _vouch(self):
         if self._chance(0.4):
-            return steps.Set({"foreignProtection": self._random.choice(("hold", "hold", None))})
+            return steps.Set({"foreignProtection": self._random.choice(("hold", "warn", None))})
         return steps.Trust(tuple(it for it in ("plugin", "check", "proxy") if self._chance(0.5)))
 
     def _switch_off(self):

@@ -1,7 +1,8 @@
 """The invariants. Each function yields the symptoms that it finds, each with a detail.
 
 1. No write of pic lets in a visitor who was kept out, unless that was approved or is within
-   `pic:maxWeakened`. A new host gets what is asked for, and a password follows its Secret.
+   `pic:maxWeakened`. A new host gets what is asked for, and a password follows its Secret. No new
+   host is public without the login or list of a proxy, unless `pic:foreignProtection` is `warn`.
 2. What the owner of a host closes is in force after the first run that reaches Pangolin. A block
    and a first login also reach a host that is held, kept or waiting for its removal, and they are
    all that a run deploys which is refused for removing everything.
@@ -290,6 +291,16 @@ def _state(case, live):
     if not case.own(live):
         return " on a host that waits for its removal"
     return " on a kept host" if any(it.is_flawed for it in case.own(live)) else ""
+
+
+def unfiltered(case, before, after):
+    """Check that a run has published no new host that relies on a proxy which it bypasses."""
+    live = case.live(after)
+    if live is None or before.lives or case.settings.get("foreignProtection") == "warn":
+        return
+    relying = [it for it in case.own(live) if it.loses_filter and not (it.named or it.says_no_sso)]
+    if relying and live.door == OPEN and after.visits & ANONYMOUS:
+        yield "a new host is public without its filter", f"{after}"
 
 
 def beyond_closing(case, before, after):

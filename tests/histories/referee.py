@@ -254,6 +254,8 @@ class Referee:
             self.holds.ended(case, held, is_done=is_done)
             self._note_down(case, held, is_done=is_done)
             _note_unfinished(case, is_done=is_done)
+            old, new = before[case.host], self.sights[case.host]
+            self.report(1, case.host, invariants.unfiltered(case, old, new))
         if result.code == 3:
             self._check_refused(result, before)
         elif not is_done and (luck.struck or result.code is None or self.forbidden in _BASIC):

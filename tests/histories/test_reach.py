@@ -3,6 +3,7 @@
 import pytest
 
 from pic.planning.hosts import reached
+from pic.planning.sources.foreign import foreign_annotations
 from tests.histories import replaying
 from tests.histories.steps import (
     CLUSTER_ADDRESS,
@@ -61,6 +62,24 @@ def symptoms(history, misled):
                 misled(world.site.cluster)
             world.do(step)
     return [it.symptom for it in world.violations]
+
+
+@pytest.mark.parametrize("way", [{}, {"route": "routes"}], ids=["Ingress", "HTTPRoute"])
+def test_by_default_only_a_new_host_is_refused_for_a_login_that_nothing_applies(way):
+    protected = [Apply("red/c"), Filter("red/a", "login"), Apply("red/a", **way), Up()]
+    warned = [Set({"foreignProtection": "warn"}), Up()]
+    unset = [Set({"foreignProtection": None}), Up()]
+
+    refused, exposed, staying = answers(protected, warned, unset)
+
+    assert (refused != "open", exposed, staying) == (True, "open", "open")
+
+
+def test_the_referee_notices_a_new_host_without_its_login(monkeypatch):
+    monkeypatch.setattr(foreign_annotations, "keeps_strangers_out", lambda _: False)
+    history = [Filter("red/a", "login"), Apply("red/a"), Up()]
+
+    assert symptoms(history, lambda _: None) == ["a new host is public without its filter"]
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,6 @@
-what: A host that only another controller protects is public, and each such host gets a warning.
+what: With pic:foreignProtection warn, a host that only another controller protects is public, and each such host gets a warning.
 area: annotations
+settings: {foreignProtection: warn}
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress

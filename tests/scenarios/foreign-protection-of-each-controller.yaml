@@ -1,5 +1,6 @@
 what: Each controller has annotations that protect.
 area: annotations
+settings: {foreignProtection: warn}
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress

@@ -236,6 +236,15 @@ class ClaimedHost(HostOrPort):
             for it in self.options
         )
 
+    def is_new(self, inventory: Inventory) -> bool:
+        """Say whether Pangolin serves nothing for the host yet, so that to refuse it is no outage.
+
+        A host that changes its namespace or its Gateway is not new, and neither is one that pic
+        takes over. A live resource without backends (`is_bare`) exposes nothing yet.
+        """
+        live_resources = [self.live] if self.live else inventory.ours_for(self.host)
+        return all(live.is_bare for live in live_resources)
+
     def refusing(
         self, losers: Iterable[Claim], message: str, advice: Mapping[str, ConflictAdvice] = {}
     ) -> "ClaimedHost":

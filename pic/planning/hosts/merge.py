@@ -187,18 +187,18 @@ class Merger:
     def _check_foreign_protection(self, merged: MergedHost) -> MergedHost:
         """Warn if a public host relies on another controller's protection, and return the host.
 
-        An example is nginx's `auth-url`, which Pangolin does not apply. If `pic:foreignProtection`
-        is `hold` and something new would be exposed, the returned host is held or has no resource.
+        An example is nginx's `auth-url`, which Pangolin does not apply. If a claim may not be
+        exposed like this, the returned host is held or has no resource.
         """
         claimed = merged.claimed
         resource = merged.resource
         claims = [claim for claim in claimed.claims if claim.options.foreign_protection]
         if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
             return merged
-        waiting = {claim.ingress.key for claim in self._claims_to_hold(claimed, claims, resource)}
+        waiting = {claim.ingress.key for claim in self._claims_to_hold(merged, claims, resource)}
+        is_live = claimed.live is not None and not claimed.live.is_bare
         for claim in claims:
             hold = claim.ingress.key in waiting
-            is_live = claimed.live is not None
             problem = foreign_annotations.unprotected(
                 claimed.host, claim.options, hold=hold, is_live=is_live
             )
@@ -208,14 +208,19 @@ class Merger:
         return merged
 
     def _claims_to_hold(
-        self, claimed: ClaimedHost, claims: Sequence[Claim], resource: Resource
+        self, merged: MergedHost, claims: Sequence[Claim], resource: Resource
     ) -> Sequence[Claim]:
         """Return those of `claims` that must wait, because they would expose a new path openly.
 
-        `claims` rely on another controller's protection, which Pangolin does not apply. They wait
-        only if `pic:foreignProtection` is `hold`.
+        `claims` rely on another controller's protection, which Pangolin does not apply. If
+        `pic:foreignProtection` is `hold`, they add no host and no path. If it is not set, they add
+        no host that was meant to keep strangers out, unless the host leads to a proxy.
         """
-        if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
+        claimed = merged.claimed
+        strictness = self.settings.foreign_protection
+        if strictness is None and claimed.is_new(self.inventory) and not merged.is_behind_proxy:
+            return [it for it in claims if foreign_annotations.keeps_strangers_out(it.options)]
+        if strictness is not ForeignProtection.HOLD or resource.held:
             return ()
         from pic.planning.hosts.controllers import unprotected_paths  # noqa: PLC0415 - few runs need it
 

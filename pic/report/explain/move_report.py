@@ -46,7 +46,7 @@ def _paragraph(move: Migration) -> str:
 
 def _lines(move: Migration) -> Iterator[str]:
     if move.exposes:
-        yield "  ! its hosts become public"
+        yield "  ! its hosts would become public"
     for found in move.found:
         sign = "!" if _protects(found) else "-"
         yield f"  {sign} {found.key}{_there(found)}"
@@ -86,7 +86,7 @@ def _bullets(move: Migration) -> Iterator[str]:
     yield f"Hosts: {code(', '.join(move.hosts))}{of_class}"
     yield ""
     if move.exposes:
-        yield "- **Its hosts become public.**"
+        yield "- **Its hosts would become public.**"
     for found in move.found:
         yield f"- {code(found.key)}{_there(found)}: {_said(move, found)}"
     for pattern in move.patterns:

@@ -1,13 +1,15 @@
 """Treats the base commit's plan as deployed, so that the guard can judge a branch. No I/O."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 
-from pic.model.notices import Ending, acknowledging
-from pic.model.plan import LiveRecord, Plan, Snapshot
+from pic.model.notices import Ending, Reason, acknowledging
+from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
 from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
+from pic.settings.parse import ForeignProtection
 from pic.targets import registry
 
 
@@ -18,28 +20,57 @@ class Baseline:
     """
 
     def __init__(self, config: StackConfig, snapshot: Snapshot) -> None:
-        """Plan the base's files against an empty stack, and again with all holds approved."""
+        """Plan the base's files against an empty stack."""
+        self._config = config
+        self._snapshot = snapshot
         self._settings = config.settings
         # `deployed_in` reads the plan, so an empty plan gives a snapshot in which nothing is live.
         self.plan = Plan()
-        empty = self.deployed_in(config, snapshot)
-        self.plan = plan_steps.plan_for(config, empty, FullDecisionLog())
+        self._deploy()
+
+    def _deploy(self) -> None:
+        """Plan the files on top of the present plan, and again with all holds approved."""
+        config = self._config
+        deployed = self.deployed_in(config, self._snapshot)
+        self.plan = plan_steps.plan_for(config, deployed, FullDecisionLog())
         if self.plan.held:
             approving = replace(config.settings, acknowledge=acknowledging(self.plan.held))
             self.plan = plan_steps.plan_for(
-                replace(config, settings=approving), empty, FullDecisionLog()
+                replace(config, settings=approving), deployed, FullDecisionLog()
             )
+
+    @property
+    def refused(self) -> set[str]:
+        """The hosts that a source asks for, and that get no resource."""
+        exposed = {it.host for it in self.plan.resources}
+        return _hosts_with_ending(self.plan, Ending.REFUSED) - exposed
+
+    def perhaps_live(self) -> list[Resource]:
+        """Return the hosts that an unset `pic:foreignProtection` refuses only if they are new.
+
+        Files do not show whether the stack has such a host from before it relied on another
+        controller's protection, or from a release that only warned.
+        """
+        warned = {it.host for it in self.plan.notices if it.reason is Reason.FOREIGN_PROTECTION}
+        doubtful = warned & self.refused
+        if self._settings.foreign_protection is not None or not doubtful:
+            return []
+        lenient = replace(self._settings, foreign_protection=ForeignProtection.WARN)
+        plan = Baseline(replace(self._config, settings=lenient), self._snapshot).plan
+        return [it for it in plan.resources if it.host in doubtful]
+
+    def assume_live(self, resources: Sequence[Resource]) -> None:
+        """Deploy the base again, to a stack that also has these hosts."""
+        self.plan = replace(self.plan, resources=(*self.plan.resources, *resources))
+        self._deploy()
 
     def refused_and_dropped(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the base refuses, and that the branch no longer asks for.
 
         A stack may have kept such a host from an earlier commit, and would then remove it.
         """
-        refused = _hosts_with_ending(self.plan, Ending.REFUSED) - {
-            it.host for it in self.plan.resources
-        }
         asked = _hosts_with_ending(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
-        return tuple(sorted(refused - asked))
+        return tuple(sorted(self.refused - asked))
 
     def deployed_in(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot as if the base were deployed, with hosts, records and register."""

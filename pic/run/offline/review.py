@@ -75,7 +75,13 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     before = replace(assemble.snapshot(applied.before), secrets=missing_secrets)
     before = _with_unusable_secrets(base, before)
     baseline = Baseline(base, before)
-    after = baseline.deployed_in(branch, assemble.snapshot(applied.after))
+    branch_files = assemble.snapshot(applied.after)
+    if perhaps_live := baseline.perhaps_live():
+        # Such a host counts as live, so that the review calls no host refused that may be online.
+        # It counts as new if the branch ends its refusal, since the branch may be what exposes it.
+        still_refused = Baseline(branch, _with_unusable_secrets(branch, branch_files)).refused
+        baseline.assume_live([it for it in perhaps_live if it.host in still_refused])
+    after = baseline.deployed_in(branch, branch_files)
     after = _with_unusable_secrets(branch, after)
     context = _without_digests(gather(branch, Reading(after, observed=True), FullDecisionLog))
     context = _with_unseen_changes(context, applied, settings, baseline.plan, before)

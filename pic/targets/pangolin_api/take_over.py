@@ -22,7 +22,7 @@ from pic.model.unmanaged import in_words
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.plan import desired_hosts
-from pic.settings.parse import Settings
+from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.stack_file import short_name
 from pic.targets.pangolin_api import forwarding, rules
 from pic.targets.pangolin_api import live as publishing
@@ -53,9 +53,13 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         trial = replace(snapshot, live=(*other_lives, *lives))
         # What a proxy's filters mean for a host depends on the login that its resource keeps.
         stack = memory.ownership.stack
+        trial_settings = settings
+        if not lives and settings.foreign_protection is None:
+            # The default refuses only new hosts, and these hosts only look new in this trial.
+            trial_settings = replace(settings, foreign_protection=ForeignProtection.WARN)
         request = PlanRequest(
             snapshot=trial,
-            settings=settings,
+            settings=trial_settings,
             stack=stack,
             memory=memory,
             checks_proxies=bool(lives),

@@ -39,6 +39,17 @@ class _Checkout:
 
 
 def of(pair):
+    """Return both reviews. Files do not show whether a refused host is live, so try both pasts."""
+    both = _after(pair, past={})
+    if both.differences and "foreignProtection" not in both.base.settings:
+        upgraded = _after(pair, past={"foreignProtection": "warn"})
+        if not upgraded.differences:
+            return upgraded
+    return both
+
+
+def _after(pair, past):
+    """Return both reviews, for a base that was deployed with the further settings `past`."""
     base, branch = Commit(pair.base), Commit(pair.base + pair.branch)
     with (
         tempfile.TemporaryDirectory(prefix="pic-site-") as project,
@@ -52,7 +63,7 @@ def of(pair):
         words = ["diff", "--output", "json"]
         words += ["--base", f"{folder}/base", "--manifests", f"{folder}/branch"]
 
-        _deploy(site, base)
+        _deploy(site, base, base.settings | past)
         if pair.only_routes:
             _install_beside(site, branch)
         deployed = site.ask("prod", branch.settings, *words)
@@ -65,14 +76,14 @@ def of(pair):
     return Reviews(base, branch, set(facts(deployed)), set(facts(offline)), report)
 
 
-def _deploy(site, commit):
+def _deploy(site, commit, settings):
     """Apply a commit at one moment, deploy it, and approve what is held."""
     for key, body in commit.objects.items():
         site.put(*key, body)
-    result = site.up("prod", commit.settings, full=False)
+    result = site.up("prod", settings, full=False)
     if result.held:
         digests = ",".join(it["digest"] for it in result.report["held"])
-        result = site.up("prod", commit.settings | {"acknowledge": digests}, full=False)
+        result = site.up("prod", settings | {"acknowledge": digests}, full=False)
     assert result.code == 0, result.out + result.err
     site.pause(hours=1)
 

@@ -43,7 +43,9 @@ def test_the_table_shows_defaults_in_the_notation_of_a_stack_file() -> None:
         "adopt": "false",
         "maxRemovals": "5",
         "maxRemovalRatio": "0.2",
-        "removalWindow": "1440m",
+        "removalWindow": "24h",
+        "piholeTakeOver": "none",
+        "foreignProtection": "",
         "tenants": "many",
     }
 

@@ -172,7 +172,7 @@ def filter_notices(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) 
     host = virtual_host.host
     doubtful = virtual_host.open_to_strangers(FilterKind.UNLISTED, policy)
     # With `hold`, the guard reports these.
-    if virtual_host.foreign_protection is ForeignProtection.WARN:
+    if virtual_host.foreign_protection in (None, ForeignProtection.WARN):
         doubtful += virtual_host.unverified(policy)
     if doubtful:
         yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, doubtful), host)

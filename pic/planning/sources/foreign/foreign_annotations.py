@@ -10,6 +10,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.access import DENY
 from pic.model.ingress import Ingress
@@ -82,6 +83,8 @@ _DEFAULT_VALUES: Mapping[Topic, frozenset[str]] = {
     Topic.PASSTHROUGH: frozenset({"edge"}),
     Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
+# A host with only these protections is meant to be public. They turn away some of its requests.
+_OF_PUBLIC_HOSTS = frozenset({Topic.DENIED, Topic.FIREWALL})
 _ALL_ADDRESSES = "0.0.0.0/0"
 _Match = tuple[Controller, AnnotationRow]
 _PROTECTING_WORDS = re.compile(
@@ -451,6 +454,15 @@ def protecting(
     )
 
 
+def keeps_strangers_out(options: IngressOptions) -> bool:
+    """Say whether one of a source's lost protections is a login or an allow list, or may be one.
+
+    In doubt it is, as with a Middleware of Traefik or a policy of a Gateway.
+    """
+    matches = (find(it.key) for it in options.foreign_protection)
+    return any(match is None or match[1].topic not in _OF_PUBLIC_HOSTS for match in matches)
+
+
 def unprotected(
     host: str, options: IngressOptions, *, hold: bool, is_live: bool = False
 ) -> Problem:
@@ -467,10 +479,13 @@ def unprotected(
     # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
     # advice is to remove them.
     with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
+    only_warn = f"set {wording.setting('foreignProtection')} to warn"
     if Port.named(host):
         effect = "is not opened" if hold else "is open to everyone"
         remove = f"To fix this, remove {listed(with_our_prefix)} if everyone may connect"
         remedy = remove if with_our_prefix else FOR_PORTS
+        if hold:
+            remedy += f". To open all such ports and hosts, {only_warn}"
         return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
     how_to_be_public = f"remove {listed(with_our_prefix)}" if with_our_prefix else "to false"
     effect = "is public"
@@ -489,6 +504,8 @@ def unprotected(
             ". Access rules count as protection only if they open no path, and end with deny cidr"
             " 0.0.0.0/0 and deny cidr ::/0"
         )
+    if hold and not is_live:
+        message += f". The host also becomes public if you remove that protection, or {only_warn}"
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 
 

@@ -29,7 +29,7 @@ def test_a_protected_route_does_not_join_but_closings_arrive():
 
 
 def test_a_served_route_stays_and_lets_others_change_but_does_not_grow():
-    world = World().deploy(gateway(), route(), ADMIN, POLICY)
+    world = World(foreignProtection="warn").deploy(gateway(), route(), ADMIN, POLICY)
     world.values["foreignProtection"] = "hold"
     grown = route(rule("/admin"), rule("/more"), key="apps/admin")
 
@@ -90,11 +90,12 @@ def test_a_host_stays_behind_its_gateway_when_the_target_changes():
 def test_client_certificates_are_not_dropped_silently():
     validation = {"caCertificateRefs": [{"group": "", "kind": "ConfigMap", "name": "ca"}]}
     mutual = gateway(secure(), tls={"frontend": {"default": {"validation": validation}}})
-    world = World()
+    world = World(foreignProtection="warn")
 
     assert world.see(mutual, route()) == EXPOSED
     assert says(world.notices, "ForeignProtection", "edge/public")
     assert World(foreignProtection="hold").see(mutual, route()) == {}
+    assert World().see(mutual, route()) == {}
 
 
 @pytest.mark.parametrize("kind", ["SecurityPolicy", "BackendTLSPolicy"])

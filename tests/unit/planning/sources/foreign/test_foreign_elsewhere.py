@@ -68,7 +68,7 @@ def warnings(plan: Plan) -> list[str]:
 )
 @pytest.mark.parametrize(
     ("setting", "is_open", "is_told"),
-    [("warn", True, True), ("hold", False, True), ("ignore", True, False)],
+    [(None, False, True), ("warn", True, True), ("hold", False, True), ("ignore", True, False)],
 )
 def test_a_port_loses_no_protection_in_silence(body, key, setting, is_open, is_told) -> None:
     plan = planned(body, foreignProtection=setting)
