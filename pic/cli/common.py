@@ -169,8 +169,8 @@ def _only_stack(options: argparse.Namespace) -> str:
     try:
         return stack_config.only_stack(Path.cwd())
     except SettingsError as error:
-        could_be_offline = hasattr(options, "offline") and getattr(options, "manifests", ())
-        if not could_be_offline or stacks(Path.cwd()):
+        has_files = bool(getattr(options, "manifests", ()))
+        if not (has_files and hasattr(options, "offline")) or stacks(Path.cwd()):
             raise
         advice = (
             f"to read only {', '.join(map(str, options.manifests))}, add --offline. Without that"

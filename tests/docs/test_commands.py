@@ -38,7 +38,7 @@ def arguments_of(rest):
     lexer.whitespace_split = True
     words = []
     for word in lexer:
-        if word[0] in lexer.punctuation_chars:
+        if word and word[0] in lexer.punctuation_chars:
             break
         words.append(VALUES.get(word, word))
     return words
