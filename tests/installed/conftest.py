@@ -1,4 +1,4 @@
-"""Provides one control plane and one run of the tutorial, which builds and installs the wheel."""
+"""Provides one control plane and one run of the tutorial, which installs pic."""
 
 from collections.abc import Iterator
 

@@ -1,5 +1,8 @@
 """Checks that the tutorials print what they show."""
 
+import subprocess
+
+from dev.workspace import ROOT
 from tests.installed.tutorial import COMMANDS, NEXT, Typed
 from tests.support.typed_pages import comparable
 
@@ -14,3 +17,17 @@ def test_each_command_succeeds_and_prints_what_the_page_shows(tutorial: Typed) -
 
     assert any(command.shown for command in COMMANDS)
     assert missing == [], tutorial.printed
+
+
+def test_the_tutorial_and_the_guides_never_speak_of_an_operator(tutorial: Typed) -> None:
+    outputs = zip(COMMANDS, tutorial.printed.split(NEXT)[1:], strict=True)
+    setups = [output for command, output in outputs if command.text.startswith("at_terminal ")]
+
+    assert setups
+    assert [output for output in setups if "operator" in output] == []
+
+
+def test_the_archives_of_a_release_can_be_built() -> None:
+    done = subprocess.run(["make", "wheel"], cwd=ROOT, capture_output=True, text=True, check=False)
+
+    assert done.returncode == 0, done.stdout + done.stderr

@@ -1,60 +1,101 @@
 """Types the commands of tutorials and guides into one shell, in the practice environment.
 
 PIC_TUTORIAL_PYTHON names the Python to install into (default: `python3` on PATH).
-PIC_TUTORIAL_SOURCE is `wheel`, the default, or `git`: the last commit of this checkout, by its URL.
+PIC_TUTORIAL_SOURCE is `checkout`, the default; `wheel`: what `make wheel` builds; or `git`: the
+last commit of this checkout, by its URL.
 """
 
 import os
 import shlex
-import sys
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from dev import practice
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
+from dev.programs import helm
 from dev.toolchain import Toolchain
+from dev.toolchain.context import Context
 from dev.workspace import ROOT, workspace
-from tests.support.typed_pages import GUIDES, Command, File, steps
+from tests.support.typed_pages import GUIDES, Command, File, last_script, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
-PAGES = ("tutorial", *GUIDES)
-# A copy of these stands for the clone, which would lack edits that are not committed.
-PROJECT = "Pulumi.yaml __main__.py pic plugins stacks/Pulumi.example.yaml"
-# What the page on `pulumi up` tells a script to add, and shortcuts for its slow steps.
-IN_CLONE = {
-    "git clone https://HOST/OWNER/pic": (
-        f"mkdir pic && tar -cC {shlex.quote(str(ROOT))} {PROJECT} | tar -xC pic"
-    ),
-    "pulumi install": f"ln -s {shlex.quote(sys.prefix)} .venv",
-    "pulumi up": "pulumi stack init prod && pulumi up --yes --skip-preview",
+# These replace an answer to Pulumi or to pic, or spare a preview.
+UNATTENDED = {
+    "pulumi up": "pulumi up --yes --skip-preview",
     "pulumi destroy": "pulumi destroy --yes --skip-preview",
+    "--job-kubeconfig": "--yes --job-kubeconfig",
+    "~/": "$TMPDIR/",
 }
+# `pic init` has other defaults in a script than for a reader, who presses Enter at each question.
+AT_TERMINAL = r"""at_terminal() {
+  printf '\n%.0s' {1..20} |
+    python -c 'import pty, sys; sys.exit(bool(pty.spawn(sys.argv[1:])))' "$@"
+}"""
+SETUP_FILE = 'import sys, yaml; print(next(yaml.safe_load_all(sys.stdin))["data"]["setup.json"])'
 
 
-def _in_clone() -> Iterator[Command]:
-    """Yield the commands of the page on `pulumi up`, in a cluster with the Ingresses it shows."""
-    yield Command('cd "$(mktemp -d)" && export PULUMI_CONFIG_PASSPHRASE=')
-    yield Command("kubectl create namespace apps")
-    for name, flags in (("shop", ""), ("wiki", "--annotation pangolin.ingress.k8s.io/sso=true")):
-        rule = f"--class pangolin --rule '{name}.example.com/*={name}:80'"
-        yield Command(f"kubectl -n apps create service clusterip {name} --tcp=80")
-        yield Command(f"kubectl -n apps create ingress {name} {rule} {flags}")
-    for step in steps("pulumi-up"):
-        assert isinstance(step, Command)
+def _as_reader(page: str) -> Iterator[File | Command]:
+    """Yield the steps of a page, with the answers that the page tells its reader to give."""
+    for step in steps(page):
         text = step.text
-        for old, new in IN_CLONE.items():
-            text = text.replace(old, new)
-        yield Command(text, step.shown)
-    yield Command("kubectl -n apps delete ingress --all && unset PULUMI_CONFIG_PASSPHRASE")
+        if isinstance(step, Command):
+            for old, new in UNATTENDED.items():
+                text = text.replace(old, new)
+            if text.startswith("pic init"):
+                text = f"at_terminal {text}"
+        yield replace(step, text=text)
 
 
+def _as_watcher() -> Iterator[Command]:
+    """Yield what the chart's pod does first, with the values of the page on the state."""
+    program = helm.find(Context())
+    if program is None:
+        return
+    render = shlex.join([str(program), "template", "pic", str(ROOT / "deploy" / "chart")])
+    yield Command(r"""id=$(sed -n 's/.*pic:stackId: \W*\(\w*\).*/\1/p' stacks/Pulumi.prod.yaml)""")
+    yield Command('pod=$(mktemp -d) && cp -R Pulumi.yaml __main__.py plugins .venv "$pod"')
+    yield Command(
+        f'sed "s/1a2b3c4d5e6f7a8b/$id/" values.yaml | {render} --namespace pic --values -'
+        ' --set pangolin.url=https://pangolin.example.com --set "pangolin.apiUrl=$PANGOLIN_URL"'
+        ' --set "pangolin.org=$PANGOLIN_ORG" --show-only templates/setup.yaml'
+        f' | python -c {shlex.quote(SETUP_FILE)} > "$pod/setup.json"'
+    )
+    yield Command(
+        '(cd "$pod" && mkdir state && pic init --from-chart setup.json && pic up --yes)',
+        shown=("Done: 2 adopted.",),
+    )
+
+
+def _ways_to_run() -> Iterator[File | Command]:
+    """Yield three guides in one cluster, and then hand the first stack to a job and a watcher."""
+    *deploy, destroy = _as_reader("pulumi-up")
+    yield last_script("pulumi-up")
+    yield from deploy
+    yield Command("by_hand=$PWD")
+    yield from _as_reader("run-on-a-schedule")
+    yield last_script("review-a-pull-request")
+    yield Command('cd "$by_hand"')
+    yield from _as_reader("state")
+    yield from _as_watcher()
+    yield destroy
+    # A job's account would draw the register of the operator's example to the tutorial's.
+    kinds = "sa,secret,role,rolebinding,clusterrole,clusterrolebinding"
+    yield Command(f"kubectl delete {kinds} -A -l pic.ingress.k8s.io/job")
+    yield Command("kubectl delete ingress --all --all-namespaces && unset PULUMI_CONFIG_PASSPHRASE")
+
+
+TUTORIAL = list(_as_reader("tutorial"))
+# The guides send their readers to the tutorial to install pic, but not for its project.
+PROJECT = TUTORIAL.index(Command('cd "$(mktemp -d)"'))
+WITH_PROJECT = [*TUTORIAL[PROJECT:], *(step for page in GUIDES for step in steps(page))]
 STEPS = [
-    *_in_clone(),
     CHECKOUT,
+    *TUTORIAL[:PROJECT],
+    *_ways_to_run(),
     # The simulated Pangolin serves no visitors, so the pages tell its users to skip curl.
-    *(step for page in PAGES for step in steps(page) if not step.text.startswith("curl ")),
+    *(step for step in WITH_PROJECT if not step.text.startswith("curl ")),
     # The operator's example starts in a cluster without Ingresses, and in the checkout.
     Command("kubectl -n demo delete ingress --all"),
     CHECKOUT,
@@ -69,9 +110,11 @@ STEPS = [
 ]
 COMMANDS = [step for step in STEPS if isinstance(step, Command)]
 NEXT = "the next command"
+INSTALL = "pip install --quiet --constraint dev/constraints.txt"
 SOURCES = {
-    "wheel": {},
-    "git": {"make wheel": "true", "dist/*.whl": shlex.quote(f"git+{ROOT.as_uri()}")},
+    "checkout": f"{INSTALL} .",
+    "wheel": f"make wheel && {INSTALL} dist/*.whl",
+    "git": f"{INSTALL} {shlex.quote(f'git+{ROOT.as_uri()}')}",
 }
 COMMITTER = {
     f"GIT_{role}_{key}": value
@@ -91,7 +134,7 @@ class Typed:
 
 def as_chosen(command: str) -> str:
     replacements = {
-        **SOURCES[os.environ.get("PIC_TUTORIAL_SOURCE") or "wheel"],
+        SOURCES["checkout"]: SOURCES[os.environ.get("PIC_TUTORIAL_SOURCE") or "checkout"],
         "python3": shlex.quote(os.environ.get("PIC_TUTORIAL_PYTHON") or "python3"),
         "pip install": "pip install --no-compile",
         "DIGEST": "$(pic diff | sed -n 's/.*--acknowledge //p')",
@@ -111,7 +154,7 @@ def _lines() -> Iterator[str]:
 
 def type_commands(plane: ControlPlane, tools: Toolchain, folder: Path) -> Typed:
     kubectl = shlex.join([*tools.controlplane.kubectl, f"--cache-dir={folder}"])
-    script = [f'kubectl() {{ command {kubectl} "$@"; }}']
+    script = [f'kubectl() {{ command {kubectl} "$@"; }}', AT_TERMINAL]
     script += ["unset PULUMI_BACKEND_URL PULUMI_CONFIG_PASSPHRASE"]
     # No login and no git settings of the user count.
     variables = {"PULUMI_CREDENTIALS_PATH": str(folder), "GIT_CONFIG_GLOBAL": os.devnull}
