@@ -64,6 +64,7 @@ class Demo(Steps):
     def declare_objects(self) -> None:
         """Remove the hosts, and declare them again as objects for an operator."""
         say("", "━━ For a cluster with a Pangolin operator, pic writes PangolinResources instead")
+        say("They serve only if you already run an operator, with a Pangolin older than 1.20.")
         self.run("pulumi", "destroy", "--stack", "demo", "--run-program", "--yes")
         say("", "These objects know no roles, so admin gets the login for administrators.")
         sso = "pangolin.ingress.k8s.io/sso=true"
