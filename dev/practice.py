@@ -13,6 +13,7 @@ import signal
 import sys
 from collections.abc import Mapping
 from contextlib import closing
+from pathlib import Path
 from threading import Event
 from typing import Any
 from urllib.parse import urlsplit
@@ -39,6 +40,15 @@ class PracticeError(Exception):
 def variables(pangolin: Pangolin) -> dict[str, str]:
     """Return the variables that a reader with a real Pangolin sets by hand."""
     return {"PANGOLIN_URL": pangolin.url, "PANGOLIN_ORG": ORG, "PANGOLIN_API_KEY": pangolin.key}
+
+
+def script(values: Mapping[str, str], programs: Path) -> str:
+    """Return the shell lines that export variables, and put a folder in front of `PATH`.
+
+    The reader's own `PATH` stays, because it may have a `pic` that this process does not see.
+    """
+    others = {name: value for name, value in values.items() if name != "PATH"}
+    return f'{exports(others)}\nexport PATH={shlex.quote(str(programs))}:"$PATH"'
 
 
 def functions(pangolin: Pangolin) -> str:
@@ -92,7 +102,7 @@ def run() -> None:
     ):
         values = {**tools.environment(), "KUBECONFIG": str(plane.kubeconfig), **variables(pangolin)}
         FILE.parent.mkdir(exist_ok=True)
-        write_private(FILE, f"{exports(values)}\n{functions(pangolin)}\n")
+        write_private(FILE, f"{script(values, tools.bin)}\n{functions(pangolin)}\n")
         try:
             echo(f"Both run until Ctrl-C. In another terminal, type: source {FILE}")
             while not stop.wait(1):

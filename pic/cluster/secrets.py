@@ -18,10 +18,9 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
 from pic.model.names import is_label_name, is_object_name
-from pic.model.secrets import LABEL, Secret, Stamp
+from pic.model.secrets import KEYS, LABEL, Secret, Stamp
 from pic.snapshot.loose import part
 
-_KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
 # Pangolin's limits for a password and for a user name.
 _SHORTEST = 4
 _LONGEST = 100
@@ -79,7 +78,7 @@ def login(transport: Transport, stamp: Stamp, lock: str) -> Login:
         )
     if flaw := secret.flaws.get(lock):
         raise SecretError(flaw)
-    *user, value = (_decoded(data[key]) or "" for key in _KEYS[lock])
+    *user, value = (_decoded(data[key]) or "" for key in KEYS[lock])
     return Login("".join(user), value)
 
 
@@ -116,14 +115,14 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
     flaws = {
         lock: f"{what} has no usable {LOCKS[lock]}: {found}"
         for lock in LOCKS
-        if (found := "; ".join(_flaws(data, _KEYS[lock])))
+        if (found := "; ".join(_flaws(data, KEYS[lock])))
     }
     uid = text(metadata.get("uid"))
     version = text(metadata.get("resourceVersion"))
     warnings = {
         lock: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
         for lock in LOCKS
-        if lock not in flaws and (found := ", and ".join(_invisible(data, _KEYS[lock])))
+        if lock not in flaws and (found := ", and ".join(_invisible(data, KEYS[lock])))
     }
     return Secret(uid, version, flaws=flaws, warnings=warnings), data
 

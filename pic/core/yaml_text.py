@@ -23,6 +23,12 @@ _ODD_SPACE = re.compile(r"[\u00a0\u2000-\u200b\u202f\u2060\u3000\ufeff]")
 
 # The keys that lead to a value.
 KeyPath = tuple[str, ...]
+# How the parser's messages begin if a line is indented wrongly.
+_OF_INDENTATION = (
+    "mapping values are not allowed",
+    "did not find expected key",
+    "expected <block end>",
+)
 
 
 class YamlError(ValueError):
@@ -147,6 +153,8 @@ def problem_of(error: yaml.MarkedYAMLError, text: str = "") -> str:
     problem = _QUOTED.sub(lambda quoted: quoted[1] or "…", problem)
     mark = mark_of(error)
     cause = _cause(text, mark.line) if mark else ""
+    if not cause and problem.startswith(_OF_INDENTATION):
+        cause = "check the indentation of this line and the one above, and quote a value with ': '"
     return f"{problem}; {cause}" if cause else problem
 
 

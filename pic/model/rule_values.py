@@ -49,7 +49,7 @@ def parse_cidr(value: str) -> str:
     try:
         enclosing_range = ip_network(value, strict=False)
     except ValueError:
-        raise ValueError("not an address range") from None
+        raise ValueError("not an address range, such as 10.0.0.0/8 or 2001:db8::/32") from None
     raise ValueError(f"an address inside a range. Write {enclosing_range}")
 
 
@@ -65,7 +65,7 @@ def parse_ip(value: str) -> str:
     try:
         return str(ip_address(value))
     except ValueError:
-        raise ValueError("not an IP address") from None
+        raise ValueError("not an IP address, such as 192.0.2.7") from None
 
 
 def normal_ip(value: str) -> str:

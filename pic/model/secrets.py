@@ -12,6 +12,8 @@ from pic.core.frozen import frozen
 
 # Only a Secret with this label and the value `true` is pic's to read.
 LABEL = "pic.ingress.k8s.io/secret"
+# The keys that a Secret needs for each kind of lock.
+KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
 
 
 @frozen

@@ -25,3 +25,17 @@ def test_a_host_that_pangolin_cannot_have_is_named(host: str) -> None:
             practice.create_by_hand(host, practice.variables(pangolin))
 
         assert len(pangolin.store.resources) == 1
+
+
+def test_the_environment_keeps_the_path_of_the_shell_that_reads_it(tmp_path):
+    lines = practice.script({"PATH": "/of/the/first/terminal", "ORG": "home"}, tmp_path)
+
+    shell = subprocess.run(
+        ["/bin/sh", "-c", f'{lines}\necho "$PATH $ORG"'],
+        env={"PATH": "/of/pipx"},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+
+    assert shell.stdout == f"{tmp_path}:/of/pipx home\n"

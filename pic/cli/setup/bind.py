@@ -227,7 +227,7 @@ def write_stack_file(  # noqa: PLR0913 - the last seven are optional
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
-        # A script or an existing stack may rely on the default, which only warns.
+        # A script or an existing stack may rely on the default, which is less strict.
         if is_asked and asked and settings.capabilities.hosts:
             values.setdefault("foreignProtection", "hold")
     values.update(chosen)

@@ -40,13 +40,17 @@ _ACCESS_KEYS = (
     Key("rules", "a list in YAML", "allows a request, denies it, or sends it on to the login"),
     Key(
         "password-secret-ref",
-        "a Secret with the key password",
+        "a labelled Secret with the key password; needs pic:readSecrets",
         "lets in visitors who know the password",
     ),
-    Key("pincode-secret-ref", "a Secret with the key pincode", "lets in visitors who know the PIN"),
+    Key(
+        "pincode-secret-ref",
+        "a labelled Secret with the key pincode; needs pic:readSecrets",
+        "lets in visitors who know the PIN",
+    ),
     Key(
         "basic-auth-secret-ref",
-        "a Secret with the keys username and password",
+        "a labelled Secret with the keys username and password; needs pic:readSecrets",
         "requires basic authentication with this username and password",
     ),
     Key(

@@ -12,7 +12,7 @@ from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Snapshot
-from pic.model.secrets import Secret, Stamp
+from pic.model.secrets import KEYS, LABEL, Secret, Stamp
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import PREFIX, SECRET_REFS
@@ -93,7 +93,8 @@ def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem 
     if not settings.read_secrets:
         why = (
             f"pic does not read the Secret {name}. The platform team has to set"
-            f" {wording.setting('readSecrets')} to true"
+            f" {wording.setting('readSecrets')} to true. The Secret must also exist, with the"
+            f" label {LABEL}=true and a value for {' and '.join(KEYS[lock])}"
         )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())

@@ -36,7 +36,7 @@ from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
 _MOVED = "the branch moves it to another file, which may decide whether it is applied"
 _OF_GATEKEEPER = "it belongs to pic or to a listed proxy, so it may decide what is exposed"
 OF_ARGO = "no output shows what Argo CD makes of that"
-_UNKNOWN = "pic cannot tell whether that affects a host. If it cannot, use --exclude"
+_UNKNOWN = "pic cannot tell whether that affects a host. If it does not, use --exclude"
 _ANY_KIND = ""
 # Files that only a renderer can make sense of.
 _TO_RENDER = re.compile(r"(.*/)?(Chart\.yaml|[^/]*values[^/]*\.ya?ml|[^/]*\.(j|lib)sonnet)")

@@ -18,6 +18,8 @@ _HIDDEN = re.compile(
 )
 # The last are pic's stack files, which a review compares as settings.
 _TOOLING = re.compile(r"Jenkinsfile|renovate\.json5?|mise\.(toml|lock)|Pulumi\..+\.yaml")
+# The copy of pic that `pic init` puts into a project, for its CI jobs.
+_OWN_WHEEL = re.compile(r"(.*/)?vendor/pic-[^/]+/pangolin_ingress_controller-[^/]+\.whl")
 _WORKLOADS = frozenset(
     {
         *(("apps", it) for it in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
@@ -45,6 +47,8 @@ def is_file(path: str) -> bool:
     file = PurePosixPath(path)
     if "templates" in file.parts:  # Helm reads these, whatever their ending is.
         return False
+    if _OWN_WHEEL.fullmatch(path):
+        return True
     is_named = _DOCUMENTATION.fullmatch(file.name) or _TOOLING.fullmatch(file.name)
     return bool(is_named) or any(map(_HIDDEN.fullmatch, file.parts))
 

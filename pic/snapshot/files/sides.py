@@ -167,7 +167,8 @@ def _twin(named: str, repository: Repository, exported: Path) -> str:
     if os.path.lexists(twin):
         return str(twin)
     if not _exists(named):
-        raise SettingsError([f"--manifests {named} exists neither here nor in the base"])
+        problem = f"--manifests {named} exists neither here nor in the base"
+        raise SettingsError([f"{problem}. Name a file or folder, relative to {Path.cwd()}"])
     if not repository.tracks(path):
         problem = f"git does not track {named}, so pic cannot tell what the base had there"
         advice = "If it is new, run git add. If it is rendered, render the base too, and pass that"

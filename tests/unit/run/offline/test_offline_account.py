@@ -50,6 +50,7 @@ def test_a_file_that_pic_does_not_plan_is_not_reviewed(repo, name):
     ("name", "content"),
     [
         ("README.md", "Hello"),
+        ("vendor/pic-0.5.0-1a2b3c4d/pangolin_ingress_controller-0.5.0-py3-none-any.whl", "PK"),
         (".github/workflows/test.yml", "on: push"),
         (".vscode/settings.json", '{\n\t// note\n\t"a": [1,\n}'),
         ("web.yaml", thing("apps/v1", "Deployment", "apps/web", {})),
