@@ -10,7 +10,10 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import NEWEST, V1_19, V1_22, V1_24, Fault, Pangolin, Version, each_row
+from pic.model import bucket_data, names
+from pic.model.access import Access
 from pic.model.pass_through import OPTIONS
+from pic.model.register import Bucket, HostEntry, bucket_of
 from pic.report.findings import USAGE, CheckStatus, Finding
 from pic.settings.kinds import CONFIG_MAP, HTTP_ROUTE, SERVICE
 from pic.snapshot.assemble import RawSnapshot
@@ -281,8 +284,10 @@ def test_ports_the_register_and_routes_count_as_use() -> None:
     header = {"responseHeaderModifier": {"set": [{"name": "X", "value": "1"}]}}
     metadata = {"name": "db", "namespace": "prod"}
     ports = {"annotations": {"pangolin.ingress.k8s.io/udp-ports": "5000"}}
+    entry = HostEntry(HOST, "prod", "db", access=Access(roles=("Devs",), private=True))
+    bucket = {"labels": {names.STACK_LABEL: "pic.prod", names.BUCKET_LABEL: bucket_of(HOST)}}
     objects: dict[Any, Any] = {
-        CONFIG_MAP: [{"metadata": metadata, "data": {"a": '{"private":true,"roles":["Devs"]}'}}],
+        CONFIG_MAP: [{"metadata": bucket, "data": bucket_data.data(Bucket(), [entry])}],
         HTTP_ROUTE: [{"metadata": metadata, "spec": {"rules": [{"filters": [header]}]}}],
         SERVICE: [
             {"metadata": metadata | ports, "spec": {"ports": [{"port": 5000, "protocol": "UDP"}]}}
