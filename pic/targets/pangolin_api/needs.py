@@ -97,7 +97,7 @@ def of(raw: RawSnapshot) -> Needs:
         # wait if the key may not list the private resources.
         names=is_damaged,
         providers=any(f"{PREFIX}sso-provider" in it for it in annotations),
-        rule_kinds=any(map(_may_have_newer_kind, rule_lists)),
+        rule_kinds=any(map(_has_newer_kind, rule_lists)),
     )
 
 
@@ -132,18 +132,18 @@ def _may_be_private(visibility: str) -> bool:
         return True
 
 
-def _may_have_newer_kind(rule_list: str) -> bool:
-    """Say whether an annotation `rules` may have a kind of rule that older Pangolins lack.
+def _has_newer_kind(rule_list: str) -> bool:
+    """Say whether an annotation `rules` has a kind of rule that older Pangolins lack.
 
-    `deny method POST` has such a kind, and `deny path /method` has none. A list that pic cannot
-    parse counts as having one.
+    `deny method POST` has such a kind, and `deny path /method` has none. Planning takes no rule
+    from a list that it cannot parse, so such a list has none either.
     """
     if len(rule_list) > LONGEST_LIST:
-        return True
+        return False
     try:
         rules = access_values.rules(rule_list.strip())
     except access_values.UnusableError:
-        return True
+        return False
     return any(rule.kind in NEWER_KINDS for rule in rules)
 
 

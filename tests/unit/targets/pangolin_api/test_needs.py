@@ -54,8 +54,8 @@ def test_older_kinds_of_rule_are_not_looked_up(rules: str) -> None:
     "rules",
     ["deny method POST, allow", "[", None, pytest.param("[]" + " " * LONGEST_LIST, id="too long")],
 )
-def test_rules_that_pic_cannot_parse_cause_the_lookup(rules: object) -> None:
-    assert needs.of(with_rules(rules)) == Needs(rule_kinds=True)
+def test_rules_that_pic_cannot_parse_need_no_lookup(rules: object) -> None:
+    assert needs.of(with_rules(rules)) == NOTHING
 
 
 @pytest.mark.parametrize(
