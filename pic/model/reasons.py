@@ -558,9 +558,9 @@ class Reason(StrEnum):
     )
     PATH_TOO_LONG = _warning(
         "PathTooLong",
-        "Several paths of the host are so long that they get the same priority in Pangolin. If a"
-        " request matches more than one of them, either may answer.",
-        "Shorten the paths.",
+        "Several paths of the host have about 450 characters or more, so they get the same priority"
+        " in Pangolin. If a request matches more than one of them, either may answer.",
+        "Shorten the paths to at most 448 characters each.",
     )
     PIHOLE_UNREADABLE = _warning(
         "PiholeUnreadable",
@@ -873,8 +873,8 @@ class Reason(StrEnum):
         "An annotation has pic's prefix, or looks like one of pic's annotations, but pic does not"
         " know it. The notice also appears if one of pic's annotations lacks its prefix, or is"
         " written as a label. If the name suggests a protection, such as `sso-roles` without its"
-        " prefix, pic exposes no new host of the Ingress as public. The message says what happens"
-        " to existing hosts.",
+        " prefix, pic exposes no new host of the Ingress as public. A host that is already public"
+        " may stay public, and a second warning then names it. A host with a login keeps it.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
     UNKNOWN_FILTER = _warning(

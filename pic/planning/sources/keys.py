@@ -40,17 +40,17 @@ _ACCESS_KEYS = (
     Key("rules", "a list in YAML", "allows a request, denies it, or sends it on to the login"),
     Key(
         "password-secret-ref",
-        "a labelled Secret with the key password; needs pic:readSecrets",
+        "a labelled Secret with the key password",
         "lets in visitors who know the password",
     ),
     Key(
         "pincode-secret-ref",
-        "a labelled Secret with the key pincode; needs pic:readSecrets",
+        "a labelled Secret with the key pincode",
         "lets in visitors who know the PIN",
     ),
     Key(
         "basic-auth-secret-ref",
-        "a labelled Secret with the keys username and password; needs pic:readSecrets",
+        "a labelled Secret with the keys username and password",
         "requires basic authentication with this username and password",
     ),
     Key(
