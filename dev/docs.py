@@ -156,7 +156,8 @@ def _advice_as_markdown(text: str) -> str:
     text = re.sub(r"docs/([a-z-]+\.md)", r"\1", text)
     text = re.sub(r"pic help ([a-z-]+)(#[a-z-]+)", r"\1.md\2", text)
     code = r"(?:pic|pulumi) (?:up|init|plan|status|doctor)\b|--[a-z-]+|[a-z0-9.]+\.io/[a-z-]+"
-    text = re.sub(rf"(?<![`\w])(?:{code})", r"`\g<0>`", text)
+    # The first alternative takes what is code already, so that no backticks are nested.
+    text = re.sub(rf"`[^`]*`|(?<!\w)(?:{code})", lambda it: f"`{it[0].strip('`')}`", text)
     return textwrap.fill(_marked(text), _PAGE_WIDTH, break_long_words=False, break_on_hyphens=False)
 
 

@@ -9,8 +9,8 @@ from pic.model.reasons import Fate, Level, Reason
 
 _KINDS: Mapping[Level, str] = {Level.WARNING: "warning", Level.NORMAL: "remark"}
 _FATES: Mapping[Fate, str] = {
-    Fate.DELETED: "If an exposed host has no usable path left because of this, pic removes it.",
-    Fate.HELD: "If an exposed host has no usable path left because of this, it stays as it is.",
+    Fate.DELETED: "If this affects the whole of a host that is already exposed, pic removes it.",
+    Fate.HELD: "If this affects the whole of a host that is already exposed, it stays as it is.",
 }
 
 
