@@ -18,7 +18,13 @@ COMMAND = re.compile(
     re.VERBOSE,
 )
 # The parser checks the form of these, so a placeholder would not pass.
-VALUES = {"VERB": "up", "DIGEST": "0123456789abcdef", "NAMESPACE": "apps", "FORGE": "github"}
+VALUES = {
+    "VERB": "up",
+    "DIGEST": "0123456789abcdef",
+    "NAMESPACE": "apps",
+    "FORGE": "github",
+    "CONTROLLER": "nginx",
+}
 
 
 def code_of(text):
