@@ -63,7 +63,7 @@ class Removals:
         """Verify that resources are gone, and give each waiting thread its result or error."""
         try:
             left = self._still_existing(due)
-        except PangolinError as error:
+        except Exception as error:  # noqa: BLE001 - each waiting thread raises it, or would wait for ever
             for look in due.values():
                 look.set_exception(error)
             return

@@ -1,6 +1,8 @@
 """Removals share their looks, and none is believed without one."""
 
 from concurrent.futures import ThreadPoolExecutor
+from threading import Barrier
+from types import SimpleNamespace
 
 import pytest
 
@@ -57,3 +59,19 @@ def test_a_look_that_fails_is_the_error_of_all_that_wait_for_it() -> None:
         with pytest.raises(PangolinError):
             Removals(client).remove(ids[0])
         assert ids[0] not in server.store.resources
+
+
+def test_an_unexpected_error_of_a_look_leaves_no_removal_waiting() -> None:
+    both_sent = Barrier(2)
+
+    def exists(resource):
+        raise ValueError(resource)
+
+    client = SimpleNamespace(
+        delete=lambda *_: both_sent.wait(), reader=SimpleNamespace(exists=exists)
+    )
+    removals = Removals(client)
+    with ThreadPoolExecutor(2) as pool:
+        results = [pool.submit(removals.remove, number) for number in (1, 2)]
+
+    assert [type(it.exception()) for it in results] == [ValueError, ValueError]
