@@ -1,4 +1,4 @@
-# Deploys what the Ingresses ask for, every half hour and after a merge.
+# Deploys what the Ingresses ask for, every hour and after a merge.
 #
 # Only this workflow may write to the cluster and to the state. Restrict the environment "pic-write" to
 # the default branch, so that no other branch can use its secrets.
