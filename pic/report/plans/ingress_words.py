@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from pic.core.text import visible
 from pic.model import field_paths
 from pic.model.access import LOCKS
-from pic.model.backends import UNKNOWN_PORT, Backend
+from pic.model.backends import UNKNOWN_PORT, Backend, MatchType
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
@@ -171,7 +171,9 @@ def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
         # The list of Pangolin shows only addresses, so the old paths are unknown.
         before, after = (", ".join(_bare(it, host) for it in side) or ABSENT for side in (old, new))
         yield f"backend: {before} → {after}"
-    elif len(old) != len(new) or any(found.key is None for found, _ in parts):
+        return
+    yield from _narrowed_prefixes(old, new)
+    if len(old) != len(new) or any(found.key is None for found, _ in parts):
         yield from _replaced(host, old, new)
         if paired(new, old) != old:
             yield "The backends are put in another order."
@@ -183,6 +185,17 @@ def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
             if found.key and found.key not in _ROUTING:
                 name = _of_backend(found.key) + _of(host, new[found.position])
                 yield field(FieldChange(name, change.old, change.new))
+
+
+def _narrowed_prefixes(old: Sequence[Backend], new: Sequence[Backend]) -> Iterator[str]:
+    """Yield a line for each prefix of Pangolin's that becomes the Prefix of an Ingress.
+
+    Both are shown as `/api`, but only Pangolin's also matches `/apix`.
+    """
+    prefixes = {it.path for it in old if it.match == MatchType.PREFIX}
+    for shown in dict.fromkeys(path(it) for it in new if it.match == MatchType.REGEX):
+        if shown in prefixes and not shown.endswith("/"):
+            yield f"path {shown} no longer matches paths such as {shown}x"
 
 
 def _bare(backend: Backend, host: Resource) -> str:

@@ -85,9 +85,27 @@ def test_backends_that_change_places_keep_their_paths() -> None:
     ]
 
     assert changed(host(*by_hand), host(backend("/_synapse/client"), backend("/_matrix"))) == [
+        "path /_synapse/client no longer matches paths such as /_synapse/clientx",
+        "path /_matrix no longer matches paths such as /_matrixx",
         "backend of /_synapse/client: old:80 → wiki:80",
         "backend of /_matrix: old:80 → wiki:80",
     ]
+
+
+@pytest.mark.parametrize(
+    ("new", "others"),
+    [
+        ([backend("/api")], []),
+        ([backend("/api", "api")], ["backend: wiki:80 → api:80"]),
+        ([backend("/api"), backend()], ["added: / → wiki:80"]),
+    ],
+)
+def test_a_prefix_that_ends_at_a_slash_from_now_on_is_named(new, others) -> None:
+    by_hand = replace(backend("/api"), path="/api", match="prefix", priority=100)
+
+    lines = changed(host(by_hand), host(*new))
+
+    assert lines == ["path /api no longer matches paths such as /apix", *others]
 
 
 def test_a_path_that_moves_past_another_is_one_change() -> None:
