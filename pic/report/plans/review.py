@@ -68,6 +68,8 @@ class Review:
         changes_settings: Whether the branch changes settings whose effect it cannot show.
         perhaps_removed: The hosts that the base refuses, and that the branch no longer asks for.
             Files do not show whether the stack still has them from an earlier commit.
+        newly_refused: The hosts that pic refuses with the branch, and not on the base. Only an
+            offline review has them.
         render_failure: How the renderer has failed; empty if it has not. Each report begins with
             it, since a host may then only seem to be added or removed.
     """
@@ -94,6 +96,7 @@ class Review:
     changes_settings: bool = False
     perhaps_removed: tuple[str, ...] = ()
     render_failure: str = ""
+    newly_refused: tuple[str, ...] = ()
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:

@@ -59,12 +59,13 @@ def work(review: Review) -> list[str]:
 
 
 def concerns(review: Review) -> list[str]:
-    """Return how many changes are held, and how many warnings there are."""
+    """Return how many changes are held, hosts are newly refused, and warnings there are."""
     # The warnings about what was not read are shown even if the target branch has them too.
     new = "" if review.hidden_notices is None or review.partial else "new "
     warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
     parts = [
         _many(len(review.changes.held), "held"),
+        _many(len(review.newly_refused), "host refused", "hosts refused"),
         _many(warnings, f"{new}warning", f"{new}warnings"),
     ]
     return list(filter(None, parts))

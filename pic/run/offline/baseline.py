@@ -72,6 +72,11 @@ class Baseline:
         asked = _hosts_with_ending(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
         return tuple(sorted(self.refused - asked))
 
+    def newly_refused(self, branch: Plan) -> tuple[str, ...]:
+        """Return the hosts that the branch asks for in vain, unless the base refuses them too."""
+        served = _hosts_with_ending(branch, Ending.HELD, Ending.EXPOSED)
+        return tuple(sorted(_hosts_with_ending(branch, Ending.REFUSED) - served - self.refused))
+
     def deployed_in(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot as if the base were deployed, with hosts, records and register."""
         register = replace(self.plan.register or Register(), status=RegisterStatus.READ)

@@ -56,10 +56,12 @@ class Compared:
 
     Attributes:
         perhaps_removed: The hosts that the base refuses and the branch no longer asks for.
+        newly_refused: The hosts that pic refuses only with the branch.
     """
 
     comparison: Comparison
     perhaps_removed: tuple[str, ...]
+    newly_refused: tuple[str, ...]
 
 
 def compare(applied: Applied, settings: SideSettings) -> Compared:
@@ -99,7 +101,11 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     plan = stack_config.with_remarks(context.plan, settings.notices)
     context = replace(context, plan=plan, changes=_without_empty_lists(context.changes))
     comparison = Comparison(settings.stack, context, hidden, applied.outside)
-    return Compared(comparison, baseline.refused_and_dropped(plan))
+    return Compared(
+        comparison,
+        perhaps_removed=baseline.refused_and_dropped(plan),
+        newly_refused=baseline.newly_refused(plan),
+    )
 
 
 def _with_unusable_secrets(config: StackConfig, snapshot: Snapshot) -> Snapshot:
@@ -158,6 +164,7 @@ def review_of(compared: Compared, settings: SideSettings) -> Review:
         changes=replace(review.changes, register=()),
         refusals=(),
         perhaps_removed=compared.perhaps_removed,
+        newly_refused=compared.newly_refused,
         changes_settings=changes_settings,
         partial=review.partial or changes_settings,
     )

@@ -28,6 +28,13 @@ def test_a_new_host_is_refused_with_a_warning(repo):
     assert says(repo.diff("--output=markdown").out, "wiki.example.com", AUTH_URL, "not exposed")
 
 
+def test_the_verdict_counts_a_host_that_only_the_branch_has_refused(repo):
+    repo.write("deploy/wiki.yaml", wiki())
+
+    assert "### No changes, 1 host refused, 1 new warning\n" in repo.diff("--output=markdown").out
+    assert repo.diff().out.endswith("No changes, 1 host refused, 1 new warning.\n")
+
+
 def test_a_host_that_gets_the_annotation_stays_with_a_warning(repo):
     repo.write("deploy/wiki.yaml", ingress("wiki"))
     repo.commit()
