@@ -170,7 +170,8 @@ class _History:
         if self.direct:
             self.ports(self.home, "15432:5432")
             self.stage.delete_ingress("remembered")
-        self.up(0)
+        # From 0.5.0 on, deleting a host with a password from the dashboard needs an approval.
+        self.up(0, *(f"--acknowledge={held['digest']}" for held in _diff(self.old)["held"]))
 
     def move(self) -> None:
         """Let the register learn a finished move, and a login that no annotation asks for."""

@@ -130,7 +130,8 @@ class ProxyHistory:
             self.ingress("rules-list", rules | self.using("list"))
         self.ingress("approved")
         self.neighbour("approved")
-        self.ingress("approved-plugin", self.using("plugin"))
+        for word in ("approved-plugin", "lost-plugin"):
+            self.ingress(word, self.using("plugin"))
         self.ingress("record", DNS)
         status = {"status": {"loadBalancer": {"ingress": [{"ip": IP}]}}}
         self.stage.cluster.patch("Ingress", self.apps, "record", status, "/status")
@@ -188,12 +189,14 @@ class ProxyHistory:
 
     def deploy(self):
         held = {it["host"]: it["digest"] for it in self.stage.query("diff")["held"]}
-        digests = (held[self.stage.host(it)] for it in ("approved", "approved-plugin"))
+        approved = ("approved", "approved-plugin", "lost-plugin")
+        digests = (held[self.stage.host(word)] for word in approved)
         self.up("--acknowledge", ",".join(digests))
         self.ingress("later-list", self.using("list"))
         self.ingress("later-plugin", self.using("plugin"))
         self.ingress("later-unread", {f"{TRAEFIK}router.middlewares": "secured@file"})
         self.ingress("lost-login")
+        self.ingress("lost-plugin")
         self.neighbour("later-shared")
         self.ingress("waiting")
         self.neighbour("waiting")

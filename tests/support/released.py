@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from dev.pangolin_api import V1_22, Pangolin
+from dev.pangolin_api import V1_22, V1_27, Pangolin
 from dev.pihole import PiHole
 from pic.backend import checkpoint, state
 from pic.backend.state import StackState
@@ -43,11 +43,13 @@ PROXY_COLLECTIONS = {
     "SecurityPolicy": ("/apis/gateway.envoyproxy.io/v1alpha1", "securitypolicies"),
 }
 USER, PROVIDER = "ada@example.org", "Keycloak"
+CLOSED_STACK = "closed-pangolin-api"
 
 
 def pangolin_for(stack: str) -> Pangolin:
     """Return the Pangolin on which a recording began. Its writes name these rows by their ids."""
-    pangolin = Pangolin(version=V1_22)
+    # Only one stack has the rule `method`, which needs Pangolin 1.27.
+    pangolin = Pangolin(version=V1_27 if stack == CLOSED_STACK else V1_22)
     store = pangolin.store
     store.domains.clear()
     store.domain("home", f"{stack}.example")

@@ -5,6 +5,7 @@ e820930e missed some address lists, and took every plugin for one.
 """
 
 import json
+import re
 
 import pytest
 
@@ -33,6 +34,8 @@ each_release = each_of(FOLDERS)
 before_0_3 = each_of([it for it in FOLDERS if it.parent.name == "e820930e"])
 since_0_3 = each_of([it for it in FOLDERS if it.parent.name != "e820930e"])
 since_0_4 = each_of([it for it in FOLDERS if it.parent.name not in ("e820930e", "514e0de6")])
+BEFORE_0_5 = ("e820930e", "514e0de6", "30c9d64d")
+since_0_5 = each_of([folder for folder in FOLDERS if folder.parent.name not in BEFORE_0_5])
 
 
 @pytest.fixture
@@ -58,6 +61,10 @@ def label(host):
 
 def missed_lists(world):
     return MISSED_LISTS if world.folder.parent.name == "e820930e" else set()
+
+
+def lost_filters(world):
+    return set() if world.folder.parent.name in BEFORE_0_5 else {"lost-plugin"}
 
 
 def blocked(report):
@@ -103,8 +110,8 @@ def test_a_lost_login_stays_known_until_its_digest_is_approved(world, diff):
     old = lost_logins(world.json("diff.json"))
     (digest,) = (it for it in world.json("acknowledged.json") if it in old["lost-login"])
 
-    assert lost_logins(diff()).keys() == old.keys() == {"lost-login"}
-    assert lost_logins(diff("--config", f"acknowledge={digest}")) == {}
+    assert lost_logins(diff()).keys() == old.keys() == {"lost-login"} | lost_filters(world)
+    assert lost_logins(diff("--config", f"acknowledge={digest}")).keys() == lost_filters(world)
 
 
 @since_0_4
@@ -117,8 +124,17 @@ def test_the_register_tells_which_routes_had_a_login(world, diff):
 
     lost = lost_logins(diff())
 
-    assert lost.keys() == {"login", "lost-login", "path-login"}
+    assert lost.keys() == {"login", "lost-login", "path-login"} | lost_filters(world)
     assert "path-open" not in lost["path-login"]
+
+
+@since_0_5
+def test_the_digest_of_a_lost_plugin_ends_its_warning(world, diff):
+    message = lost_logins(world.json("diff.json"))["lost-plugin"]
+    digest_for_all, own_digest = re.findall(r"--acknowledge ([0-9a-f]{16})", message)
+
+    for digest in (own_digest, digest_for_all):
+        assert lost_logins(diff("--config", f"acknowledge={digest}")).keys() == {"lost-login"}
 
 
 @before_0_3
