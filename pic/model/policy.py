@@ -16,7 +16,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.access import ALLOW, DENY, LOCKS, Access, AccessRule
+from pic.model.access import ALLOW, DENY, LOCKS, PASS, Access, AccessRule
 
 # In place of an `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
@@ -68,7 +68,7 @@ class AccessLevel(StrEnum):
 
     LOGIN: It asks for a login, or for a client certificate.
     LOGIN_OR_RULE: It has a login, which visitors skip whom a rule allows.
-    RULES_ONLY: It has no login, and its rules refuse every visitor whom they do not name.
+    RULES_ONLY: It has no login, and its rules refuse every address that they do not name.
     PRIVATE: Only Pangolin's clients reach it.
     """
 
@@ -247,6 +247,11 @@ def is_bypassed(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
     return in_force.level is AccessLevel.PUBLIC and asked.level is not AccessLevel.PUBLIC
 
 
+def drop_origin_rules(policy: AccessPolicy) -> AccessPolicy:
+    """Return a policy as visitors meet it whose country, region and network no rule names."""
+    return replace(policy, rules=tuple(rule for rule in policy.rules if not rule.names_origin))
+
+
 def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
     """Return the rules that a request can reach.
 
@@ -303,6 +308,7 @@ def _level_by_login_and_rules(policy: AccessPolicy) -> AccessLevel:
     """Return the level of a host that is served on the internet, and needs no certificate.
 
     An `allow` rule lets visitors skip the login, so one that fits everyone makes the host public.
+    So does a list that allows some countries and refuses the rest, since nobody meets the login.
     """
     rules = reached(policy.rules)
     if not policy.has_login:
@@ -310,11 +316,14 @@ def _level_by_login_and_rules(policy: AccessPolicy) -> AccessLevel:
     allowing = [rule for rule in rules if rule.action == ALLOW]
     if any(rule.concerns_everyone for rule in allowing):
         return AccessLevel.PUBLIC
+    is_login_unused = is_exhaustive(rules) and not any(rule.action == PASS for rule in rules)
+    if is_login_unused and any(rule.names_origin for rule in allowing):
+        return AccessLevel.PUBLIC
     return AccessLevel.LOGIN_OR_RULE if allowing else AccessLevel.LOGIN
 
 
 def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
-    """Say whether rules refuse every visitor but those whom they name by address or origin."""
+    """Say whether rules refuse every visitor but those whom they name by address."""
     if not is_exhaustive(rules):
         return False
     opening = [rule for rule in rules if rule.action != DENY]

@@ -15,7 +15,7 @@ from dataclasses import field, replace
 from pic.core.frozen import frozen
 from pic.model import rule_lists
 from pic.model.access import LOCKS
-from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
+from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part, drop_origin_rules
 
 # Values of `Widening.token`. Digests are made of such tokens, so no token may ever change.
 LOGIN = "login"
@@ -91,11 +91,12 @@ def _makes_public_host_private(before: AccessPolicy, wanted: AccessPolicy) -> bo
     """Say whether a host that anyone could open, unless blocked or disabled, becomes private.
 
     A private host has no rules. But to leave the internet is worth more than the rules of a host
-    that anyone can open.
+    that anyone can open. The end of a list of admitted countries still needs an approval.
     """
     if not wanted.private or before.has_login or before.unread(Part.RULES):
         return False
-    return replace(before, enabled=True, blocked=False).level is AccessLevel.PUBLIC
+    served = replace(before, enabled=True, blocked=False)
+    return drop_origin_rules(served).level is AccessLevel.PUBLIC
 
 
 def _lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:

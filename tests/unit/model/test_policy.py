@@ -47,7 +47,7 @@ OFFICE, UNREAD = "allow ip 10.0.0.1", {Part.RULES: "unread"}
         ),
         (AccessPolicy(rules=rules(*ALMOST_AN_EIGHTH, PATHS)), "rules-only"),
         (AccessPolicy(rules=rules("allow cidr nonsense", PATHS)), "public"),
-        (AccessPolicy(rules=rules("allow asn AS7", "allow country DE", PATHS)), "rules-only"),
+        (AccessPolicy(rules=rules("allow asn AS7", "allow country DE", PATHS)), "public"),
     ],
 )
 def test_the_level(given, level):

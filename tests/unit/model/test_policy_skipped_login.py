@@ -11,6 +11,9 @@ from pic.model.plan import HttpConfig, Spec
     [
         (("allow country US", "deny country ALL"), "login-or-rule"),
         (("pass country US", "deny country ALL"), "login"),
+        (("allow country US", "deny cidr 0.0.0.0/0", "deny cidr ::/0"), "public"),
+        (("allow country US", "pass country DE", "deny path /*"), "login-or-rule"),
+        (("allow ip 10.0.0.1", "deny path /*"), "login-or-rule"),
         (("allow cidr 0.0.0.0/0",), "public"),
     ],
 )

@@ -49,16 +49,11 @@ def test_a_denial_refuses_the_requests_that_it_fits(tmp_path, name):
 
 
 @pytest.mark.parametrize("name", RULE_KINDS)
-def test_a_list_keeps_strangers_out_only_if_they_cannot_fit_its_exception(name):
-    value, (_, fitting), _ = EXAMPLES[name]
-    stranger = Visitor()
-    is_from_elsewhere = any(
-        getattr(fitting, it) != getattr(stranger, it) for it in ("ip", "country", "asn", "regions")
-    )
-    policy = AccessPolicy(rules=rules(f"allow {name} {value}", *DENY_ALL))
+@pytest.mark.parametrize(("action", "sso"), [("allow", False), ("pass", False), ("allow", True)])
+def test_only_a_list_of_addresses_keeps_strangers_out(name, action, sso):
+    policy = AccessPolicy(sso=sso, rules=rules(f"{action} {name} {EXAMPLES[name][0]}", *DENY_ALL))
 
-    assert RULE_KINDS[name].is_chosen_by_visitor != is_from_elsewhere
-    assert strangers.can_enter(policy) == (not is_from_elsewhere or name == "country-is-not")
+    assert strangers.can_enter(policy) == (name not in ("ip", "cidr"))
 
 
 @pytest.mark.parametrize("kind", NEWER_KINDS, ids=lambda it: it.name)

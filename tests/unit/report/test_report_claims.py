@@ -28,7 +28,7 @@ def ruled(*lines):
     ("lines", "word"),
     [
         (("allow cidr 10.0.0.0/8", "deny path /*"), "rules-only"),
-        (("pass country DE", "deny path /*"), "rules-only"),
+        (("pass country DE", "deny path /*"), "public"),
         (("deny path /*",), "rules-only"),
         (("allow cidr 10.0.0.0/8",), "public"),
         (("deny country US",), "public"),

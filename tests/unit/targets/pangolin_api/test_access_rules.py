@@ -89,7 +89,7 @@ def test_digests_and_the_register_keep_the_spelling_of_earlier_releases():
         ("allow path /api/*, deny country-is-not DE", False, "public"),
         ("deny country-is-not ALL", False, "public"),
         ("pass country-is-not RU, deny cidr 0.0.0.0/0, deny cidr ::/0", False, "public"),
-        ("pass region 150, deny cidr 0.0.0.0/0, deny cidr ::/0", False, "rules-only"),
+        ("pass region 150, deny cidr 0.0.0.0/0, deny cidr ::/0", False, "public"),
         ("deny region 142", False, "public"),
         ("allow country-is-not RU", True, "public"),
         ("allow country-is-not ALL", True, "login-or-rule"),
