@@ -100,6 +100,8 @@ class AccessPolicy:
         remembered: The parts that pic has not asked for. They are as the register has them.
         unknown: Why pic failed to read a part. The part then has what pic remembers, or nothing.
         unlistable: Those of the unknown parts that the API key may not list.
+        was_read_without_login: Whether Pangolin has shown that the live host has no login. Neither
+            annotations nor the register can rule out a login from the dashboard.
     """
 
     enabled: bool = True
@@ -121,6 +123,7 @@ class AccessPolicy:
     unknown: Mapping[Part, str] = field(default_factory=dict)
     remembered: frozenset[Part] = frozenset()
     unlistable: frozenset[Part] = field(default=frozenset(), compare=False)
+    was_read_without_login: bool = field(default=False, compare=False)
 
     @property
     def locks(self) -> dict[Part, str]:

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
-from pic.model import rule_lists
+from pic.model import rule_lists, rule_proof
 from pic.model.access import LOCKS
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part, drop_origin_rules
 
@@ -22,6 +22,7 @@ LOGIN = "login"
 BLOCK = "access block"
 SSO_ADDED = "sso added"
 _LIST_NOUNS = {Part.ROLES: "role", Part.USERS: "user", Part.EMAILS: "email"}
+_LOGIN_UNREAD = "that is so only if the host had a login from the dashboard, which pic has not read"
 
 
 @frozen
@@ -168,8 +169,17 @@ def _opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widenin
     if why_unread and not after.unread(Part.RULES):
         yield Widening(Part.RULES, "unread rules removed", remark=why_unread)
         return
-    for phrase in rule_lists.openings(before.rules, after.rules, has_login=before.has_login):
-        yield Widening(Part.RULES, phrase)
+    old, new = before.rules, after.rules
+    phrases = list(rule_lists.openings(old, new, has_login=before.has_login))
+    if not phrases or rule_proof.admits_no_more(old, new, may_have_login=True):
+        return
+    remark = ""
+    if not before.has_login and rule_proof.admits_no_more(old, new, may_have_login=False):
+        if before.was_read_without_login:
+            return
+        remark = _LOGIN_UNREAD
+    for phrase in phrases:
+        yield Widening(Part.RULES, phrase, remark)
 
 
 def restrict(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:

@@ -67,6 +67,7 @@ def listed(row: PublicResource) -> AccessPolicy:
         emails=() if row.whitelist else None,
         certificate=row.certificate,
         remembered=_set_of(*unlisted),
+        was_read_without_login=row.sso is False and row.whitelist is False and not locks,
         **locks,
     )
 
@@ -195,7 +196,12 @@ def _policy_of(
     read_parts = set(known)
     if live.flag(BLOCK) is not None:
         read_parts.add(Part.BLOCKED)
-    policy = replace(policy, remembered=policy.remembered - read_parts)
+    is_login_read = shared_policy_id is None and None not in (live.flag(SSO), live.flag(WHITELIST))
+    policy = replace(
+        policy,
+        remembered=policy.remembered - read_parts,
+        was_read_without_login=is_login_read and not policy.has_login,
+    )
     errors = {Part(name): error for name, error in live.unread.items()}
     if live.hides_users:
         errors[Part.USERS] = live.hides_users

@@ -1,0 +1,97 @@
+"""Proves that no request gets further with a new list of rules than with the old one. No I/O.
+
+The first rule that fits a request decides it. So a request gets further only if a new rule decides
+it that is more open than the old rule which did. The proof rules that out for each such pair. It
+assumes that any two rules may fit the same request, and so fails for some lists that are stricter.
+"""
+
+from fnmatch import fnmatchcase
+from functools import lru_cache
+from itertools import product
+
+from pic.core.frozen import frozen
+from pic.model.access import ALLOW, OPENNESS, PASS, AccessRule
+from pic.model.policy import DENY_EVERY_ADDRESS
+from pic.model.rule_lists import Rules
+
+
+@frozen
+class _Decision:
+    """A rule that may decide a request, or the end of a list, which decides all other requests.
+
+    Attributes:
+        position: Where it stands in its own list.
+        last_in_other: The last position of the other list that any of its requests can get to.
+    """
+
+    action: str
+    position: int
+    last_in_other: int
+
+
+@lru_cache(maxsize=256)  # the hosts of a Gateway share their lists, and a run asks several times
+def admits_no_more(old: Rules, new: Rules, *, may_have_login: bool) -> bool:
+    """Say whether it is certain that no request gets further with `new` than with `old`.
+
+    `may_have_login` is about the host before the change. Without a login, `pass` let visitors in.
+    """
+    for before, after in product(_list_decisions(old, new), _list_decisions(new, old)):
+        old_action = before.action
+        if old_action == PASS and not may_have_login:
+            old_action = ALLOW
+        if OPENNESS.index(after.action) <= OPENNESS.index(old_action):
+            continue
+        if after.position <= before.last_in_other and before.position <= after.last_in_other:
+            return False
+    return True
+
+
+def _list_decisions(rules: Rules, other: Rules) -> list[_Decision]:
+    """Return the decisions of a list, without those that no request gets to."""
+    decisions = []
+    for position, rule in enumerate((*rules, None)):
+        if _find_last_position(rules, rule) == position:
+            action = rule.action if rule else PASS
+            decisions.append(_Decision(action, position, _find_last_position(other, rule)))
+    return decisions
+
+
+def _find_last_position(rules: Rules, fitting: AccessRule | None) -> int:
+    """Return how far down a list the requests can get that a rule fits. None fits all requests."""
+    unseen_denials = set(DENY_EVERY_ADDRESS)
+    for position, rule in enumerate(rules):
+        unseen_denials.discard(rule)
+        if not unseen_denials or (fitting and _includes(rule, fitting)):
+            return position
+    return len(rules)
+
+
+def _includes(outer: AccessRule, inner: AccessRule) -> bool:
+    """Say whether `outer` fits every request that `inner` fits, however a visitor writes the path.
+
+    `AccessRule.covers` cannot take these cases, because the phrases in digests depend on it.
+    """
+    if outer.match == "path":
+        # A very long path gets around even `path /*`, but not around a rule of another kind.
+        if inner.match != "path":
+            return False
+        return outer.covers(inner) or _includes_path(outer.value, inner.value)
+    if outer.match == inner.match == "method":
+        return set(outer.value.split(",")).issuperset(inner.value.split(","))
+    if (outer.match, inner.match) == ("country-is-not", "country"):
+        return outer.value != inner.value and "ALL" not in (outer.value, inner.value)
+    return outer.covers(inner)
+
+
+def _includes_path(outer: str, inner: str) -> bool:
+    """Say whether a pattern includes another segment by segment, as `/admin*/*` does `/admin`."""
+    outer_segments = outer.removesuffix("/*").split("/")
+    inner_segments = inner.split("/")
+    if outer.endswith("/*"):
+        inner_segments = inner_segments[: len(outer_segments)]
+    # The segment `*` stands for any number of segments, and an empty one for none.
+    if len(outer_segments) != len(inner_segments) or {"*", ""}.intersection(inner_segments[1:]):
+        return False
+    if set("?[%").intersection(outer + inner):
+        return False  # Pangolin may read these otherwise than `fnmatchcase` does.
+    return all(map(fnmatchcase, inner_segments, outer_segments))
