@@ -64,10 +64,10 @@ class Digests:
             # A block may reach the host while its removal is held, so access does not count.
             # A live host is identified by its uid, and a DNS record by its address (`place`).
             live = subject.live
-            identity = live.uid if isinstance(live, LiveResource) else subject.place
+            identity = live.uid if isinstance(live, LiveResource) else change.digest_difference[0]
             result: list[object] = [subject.namespace, identity]
         else:
-            result = [change.difference, self._planned_values(subject)]
+            result = [change.digest_difference, self._planned_values(subject)]
         # A change with a `cause` is at a proxy. Its `tokens` name the routes or filters to approve.
         if change.cause:
             result.append(change.tokens)
@@ -104,9 +104,9 @@ class Digests:
         """
         entry = change.subject.entry
         difference_0_2 = change.legacy_difference
-        difference_0_3 = difference_0_2 if change.cause else change.difference
+        difference_0_3 = difference_0_2 if change.cause else change.digest_difference
         difference_0_1 = change.older_difference or difference_0_2
-        digest_0_3 = self.of(replace(change, difference=difference_0_3, cause="", loses=()))
+        digest_0_3 = self.of(replace(change, hashed_difference=difference_0_3, cause="", loses=()))
         digest_0_2 = self._hash(change, *difference_0_2, entry.serial, entry.since)
         digest_0_1 = self._hash(change, *difference_0_1, entry.serial, entry.since)
         return digest_0_3, digest_0_2, digest_0_1

@@ -144,6 +144,12 @@ class HostSubject:
         return f"{owners} ({protections.shown(self.approved)})"
 
     @property
+    def hashed_place(self) -> str:
+        """The same as `place`, but in the words that a digest hashes."""
+        owners = " and ".join(self.owners) or self.entry.owners_in_words
+        return f"{owners} ({protections.hashed(self.approved)})"
+
+    @property
     def digest_place(self) -> str:
         """The same as `place`, but in the words that the digests of 0.1.0 and 0.2.0 hash.
 
@@ -204,6 +210,10 @@ class HostSubject:
             verdict=Verdict.MOVED,
             subject=self,
             difference=difference,
+            hashed_difference=(
+                f"{old_owner} ({protections.hashed(old_access)})",
+                f"{new_owner} ({protections.hashed(new_access)})",
+            ),
             reason=reason,
             difference_0_2=difference_0_2,
         )
@@ -378,6 +388,7 @@ class GuardedChange:
         reason: The sentence that tells the user why the change is held.
         is_given_up: Whether the owner has given the subject up, so that it is removed while its
             move to another namespace is held.
+        hashed_difference: What the digest has in place of a `difference` that names an access.
         difference_0_2: The words that the digests of release 0.2.0 hash in place of `difference`;
             None if they are the same. pic accepts those digests, so approvals survive an upgrade.
         older_difference: For a widening, the words that 0.1.0 and the first release of 0.2.0 hash.
@@ -407,6 +418,7 @@ class GuardedChange:
     difference: Difference
     reason: str
     is_given_up: bool = False
+    hashed_difference: Difference | None = None
     difference_0_2: Difference | None = None
     older_difference: Difference | None = None
     parts: frozenset[Part] = frozenset()
@@ -436,9 +448,14 @@ class GuardedChange:
         )
 
     @property
+    def digest_difference(self) -> Difference:
+        """The old and the new value that the digest of this change hashes."""
+        return self.hashed_difference or self.difference
+
+    @property
     def legacy_difference(self) -> Difference:
         """The old and the new value that release 0.2.0 hashed into the digest of this change."""
-        return self.difference_0_2 or self.difference
+        return self.difference_0_2 or self.digest_difference
 
 
 def ids_of(changes: Iterable[GuardedChange]) -> set[str]:

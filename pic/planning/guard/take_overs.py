@@ -68,11 +68,13 @@ def with_reach(
         others = [it for it in found if it.subject.id == host.id]
         found = [it for it in found if it.subject.id != host.id]
         new_values = (new_backends, *(it.difference[1] for it in others))
+        hashed_values = (new_backends, *(it.digest_difference[1] for it in others))
         found.append(
             GuardedChange(
                 verdict=Verdict.WEAKENED,
                 subject=host,
                 difference=("backends", "; ".join(new_values)),
+                hashed_difference=("backends", "; ".join(hashed_values)),
                 reason=". Besides, ".join((reason, *(it.reason for it in others))),
                 tokens=tuple(token for it in others for token in it.tokens),
                 cause="".join(it.cause for it in others),

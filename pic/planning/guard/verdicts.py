@@ -397,6 +397,7 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
         verdict=Verdict.MOVED,
         subject=host,
         difference=difference,
+        hashed_difference=(host.hashed_place, secret_names),
         reason=reason,
         locks_from_other_namespace=frozenset(secrets),
     )
@@ -413,6 +414,7 @@ def removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
         verdict=verdict,
         subject=subject,
         difference=(subject.place, ""),
+        hashed_difference=(subject.hashed_place, "") if isinstance(subject, HostSubject) else None,
         reason=reason,
         difference_0_2=(subject.digest_place, ""),
     )

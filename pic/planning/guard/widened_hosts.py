@@ -289,6 +289,7 @@ class _WidenedHost:
             verdict=Verdict.WEAKENED,
             subject=host,
             difference=difference,
+            hashed_difference=(what, protections.hashed(self.wanted)),
             reason=reason,
             difference_0_2=difference_0_2,
             parts=parts,
@@ -327,6 +328,8 @@ class _WidenedHost:
         difference = kept_while_held, f"{widenings_in_words} ({label_prefix}{label})"
         difference_0_2 = kept_while_held, f"{widenings_in_words} ({label_prefix}{label_0_2})"
         change = self._other_widenings(difference, difference_0_2, found, parts=frozenset(Part))
+        hashed_value = f"{widenings_in_words} ({label_prefix}{protections.hashed(self.wanted)})"
+        change = replace(change, hashed_difference=(kept_while_held, hashed_value))
         if BLOCK in lost:
             return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")
         return change

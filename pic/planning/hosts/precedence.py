@@ -107,6 +107,9 @@ def _offer(
     change = _MOVE_IN_WORDS.format(
         old_owners, protections.shown(before), new_owners, protections.shown(after)
     )
+    hashed_change = _MOVE_IN_WORDS.format(
+        old_owners, protections.hashed(before), new_owners, protections.hashed(after)
+    )
     # Releases before 0.3 made the digest from these words, and that digest is still accepted.
     earlier_change = _MOVE_IN_WORDS.format(
         entry.namespace, protections.token(entry.declared), home, protections.token(requested)
@@ -123,7 +126,12 @@ def _offer(
     has_sso = access_merge.has_sso(options)
     sources = sorted({it.ingress.about.title for it in usable})
     digest = digest_of(
-        *move_identity, change, protections.in_full(requested), has_sso, sources, *entry_version
+        *move_identity,
+        hashed_change,
+        protections.in_full(requested),
+        has_sso,
+        sources,
+        *entry_version,
     )
     earlier = digest_of(*move_identity, earlier_change, *entry_version)
     replaces = live is not None and live.is_observed and before.private != requested.private

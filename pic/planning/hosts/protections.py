@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.model.policy import AccessLevel, AccessPolicy
+from pic.model.policy import AccessLevel, AccessPolicy, drop_origin_rules
 from pic.model.secrets import Stamp
 from pic.model.widening import BLOCK, LOGIN
 
@@ -36,6 +36,14 @@ def shown(policy: AccessPolicy) -> str:
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.
     level = replace(policy, enabled=True, blocked=False).level
     return _with_block(_WORDS.get(level, LOGIN), policy)
+
+
+def hashed(policy: AccessPolicy) -> str:
+    """Return what a digest has in place of `shown`. These words must never change.
+
+    They differ only for a list that admits some countries, which a digest does not call public.
+    """
+    return shown(drop_origin_rules(policy))
 
 
 def _with_block(word: str, policy: AccessPolicy) -> str:
