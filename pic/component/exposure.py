@@ -166,10 +166,10 @@ class Exposure(pulumi.ComponentResource):
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a public host that relies on another controller's
                 login or allow list, such as nginx's auth-url, which Pangolin does not apply. If
-                this is not set, pic refuses a new host, and warns about a host that is already
-                exposed. warn also exposes a new host, and ignore does so without a warning. hold is
-                stricter than the default. See migrating.md#protection-that-pangolin-does-not-apply.
-                Allowed: warn, hold or ignore.
+                this is not set, pic refuses a new host, and adds no such path or backend to a host
+                that is already public. warn exposes both, and ignore does so without a warning.
+                hold is stricter than the default. See
+                migrating.md#protection-that-pangolin-does-not-apply. Allowed: warn, hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: Whether pic protects the hosts of one namespace from the others. With many, a

@@ -269,7 +269,8 @@ class Reason(StrEnum):
         " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
         " that restriction, so the host or port would be public. By default, pic refuses a new host"
         " or port that would lose a login or an allow list. One that is already exposed stays"
-        " public. With pic:foreignProtection set to warn, pic exposes a new one too.",
+        " public, but gets no new path or backend from that source. With pic:foreignProtection set"
+        " to warn, pic exposes those too.",
         'Set the annotation pangolin.ingress.k8s.io/sso to "true", or to "false" if the host should'
         " be public. Access rules also count as protection if they end by denying everyone. A"
         " SecurityPolicy applies if you use `target: gateway`. For a port, set that annotation to"

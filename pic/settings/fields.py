@@ -361,15 +361,15 @@ class Settings:
         "Set it to trusted if your operator can send the paths of one host to different backends."
         " pic then stops warning about them.",
     )
-    # None is stricter than WARN only for new hosts. `Merger._claims_to_hold` has that rule.
+    # None lies between WARN and HOLD. `Merger._restrained_claims` has that rule.
     foreign_protection: ForeignProtection | None = setting(
         None,
         Values(unless_empty(one_of(ForeignProtection), None), "warn, hold or ignore"),
         "What pic does with a public host that relies on another controller's login or allow list,"
         " such as nginx's auth-url, which Pangolin does not apply. If this is not set, pic refuses"
-        " a new host, and warns about a host that is already exposed. warn also exposes a new"
-        " host, and ignore does so without a warning. hold is stricter than the default. See"
-        " migrating.md#protection-that-pangolin-does-not-apply.",
+        " a new host, and adds no such path or backend to a host that is already public. warn"
+        " exposes both, and ignore does so without a warning. hold is stricter than the default."
+        " See migrating.md#protection-that-pangolin-does-not-apply.",
     )
     operator_limit: int = setting(
         20,

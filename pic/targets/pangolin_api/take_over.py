@@ -55,7 +55,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         stack = memory.ownership.stack
         trial_settings = settings
         if not lives and settings.foreign_protection is None:
-            # The default refuses only new hosts, and these hosts only look new in this trial.
+            # The default leaves take-overs to the guard, but these hosts look new in this trial.
             trial_settings = replace(settings, foreign_protection=ForeignProtection.WARN)
         request = PlanRequest(
             snapshot=trial,

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from pic.model.backends import Backend
 from pic.model.plan import LiveResource, Resource, Spec
+from pic.model.register import ProxyEntry
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Route
 from pic.planning.ownership import moves
@@ -11,11 +12,10 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources import paths
 
 
-def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
-    """Say whether a host would bypass the proxy that protects it. The guard holds such a change.
+def find_left_proxy(planned: Resource, inventory: Inventory) -> ProxyEntry | None:
+    """Return what the register remembers of the proxy that a host would bypass; else None.
 
-    That is so if the register remembers a login or another filter at the host's proxy, the owners
-    stay, and the planned host has none of its live backends.
+    A host bypasses its proxy if its owners stay, and it is planned with none of its live backends.
     """
     addresses = {it.ip for it in planned.spec.targets}
     # Behind a Gateway, the live object is in another namespace than the planned one.
@@ -23,9 +23,9 @@ def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
         entry = inventory.remembered(planned.host, live.namespace)
         if entry is None or entry.proxy is None or moves.changes_owners(entry, planned):
             continue
-        if entry.proxy.protects:
-            return addresses.isdisjoint(it.ip for it in live.spec.targets)
-    return False
+        if addresses.isdisjoint(it.ip for it in live.spec.targets):
+            return entry.proxy
+    return None
 
 
 def claims_adding_paths(

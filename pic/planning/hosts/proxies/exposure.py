@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import Resource
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
 from pic.planning.hosts import effective_access
@@ -77,6 +77,10 @@ class ProxyExposure:
             )
         self._log.put(*filter_notices(virtual_host, policy, sources[0]))
         return merged
+
+    def leads_to_proxy(self, live: LiveResource) -> bool:
+        """Say whether the present backend of a host is a proxy that the settings name."""
+        return self._virtual_hosts.at(live) is not None
 
     def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
         """Log a notice, and return the host without a resource for that reason."""

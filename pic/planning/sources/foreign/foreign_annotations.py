@@ -38,6 +38,9 @@ CONTROLLERS = (
     nginx.F5_NGINX,
     proxies.APISIX,
     proxies.SKIPPER,
+    proxies.POMERIUM,
+    proxies.NGROK,
+    proxies.HIGRESS,
     clouds.ALB,
     clouds.GCE,
     clouds.AZURE,
@@ -47,6 +50,9 @@ CONTROLLERS = (
 )
 # What `pic plan --from` takes.
 ORIGINS = (*CONTROLLERS, balancers.LOAD_BALANCERS)
+# Stands for whatever reads a key with a protecting word under a prefix that pic does not know. That
+# may be no controller at all: a dashboard has keys such as `widget.password`.
+_UNKNOWN_TOOL = Controller("", "an unknown tool", "", (), (), "")
 
 MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
 SERVICE_MIDDLEWARES = "traefik.ingress.kubernetes.io/service.middlewares"
@@ -196,10 +202,10 @@ def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> 
 def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
     """Say whether a table row is an annotation that a current ingress proxy reads.
 
-    That excludes the annotations of former releases (`retired`), of load balancers, and of other
-    controllers for Pangolin (`peers`).
+    That excludes the annotations of former releases (`retired`), of load balancers, of unknown
+    tools, and of other controllers for Pangolin (`peers`).
     """
-    others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS)
+    others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS, _UNKNOWN_TOOL)
     return not row.retired and not any(controller is it for it in others)
 
 
@@ -302,8 +308,8 @@ def _guessed(key: str) -> _Match | None:
     """Guess the controller and the table row for a key that pic's tables lack; None if it cannot.
 
     If a controller uses the key's prefix, the key counts as a login if its name suggests
-    protection, and else as unknown. Otherwise the key must suggest restricted access, either at a
-    load balancer or by some other controller for Pangolin.
+    protection, and else as unknown. Otherwise the key must suggest restricted access: at a load
+    balancer, by some other controller for Pangolin, or by an unknown tool.
     """
     controller = next((it for it in ORIGINS if key.startswith(it.prefixes)), None)
     # Underscores become dashes, so that the patterns find the word boundaries.
@@ -312,6 +318,9 @@ def _guessed(key: str) -> _Match | None:
     if controller is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(name):
         if balancers.restricts(f"{prefix}/{name}"):
             return balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED)
+        # Titles of policies come here too. "SecurityPolicy apps/auth" is more than a guess.
+        if _PROTECTING_WORDS.search(name) and " " not in key:
+            return _UNKNOWN_TOOL, AnnotationRow(key, Topic.LOGIN, _GUESSED)
         return None
     protects = _PROTECTING_WORDS.search(name) or (
         is_for_pangolin and _PANGOLIN_ACCESS_WORDS.search(name)
@@ -454,12 +463,22 @@ def protecting(
     )
 
 
+def list_known_protections(options: IngressOptions) -> list[Misplaced]:
+    """Return a source's lost protections, without the keys of unknown tools, which only warn."""
+    known = []
+    for protection in options.foreign_protection:
+        match = find(protection.key)
+        if match is None or match[0] is not _UNKNOWN_TOOL:
+            known.append(protection)
+    return known
+
+
 def keeps_strangers_out(options: IngressOptions) -> bool:
     """Say whether one of a source's lost protections is a login or an allow list, or may be one.
 
     In doubt it is, as with a Middleware of Traefik or a policy of a Gateway.
     """
-    matches = (find(it.key) for it in options.foreign_protection)
+    matches = (find(it.key) for it in list_known_protections(options))
     return any(match is None or match[1].topic not in _OF_PUBLIC_HOSTS for match in matches)
 
 
@@ -474,8 +493,11 @@ def unprotected(
         hold: Whether pic refuses to expose the host for this reason.
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
     """
-    keys = list(map(str, options.foreign_protection))
+    known = list_known_protections(options)
+    keys = list(map(str, known or options.foreign_protection))
     lost = f"{listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
+    if not known:
+        lost = f"{listed(keys)} may ask for protection. Pangolin does not apply that"
     # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
     # advice is to remove them.
     with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
@@ -517,7 +539,12 @@ def without_effect(foreign: Sequence[ForeignAnnotation], reported: Sequence[str]
         reported: The keys to leave out, because they get a warning of their own.
     """
     lost = [
-        it for it in foreign if it.effect is not AnnotationEffect.NONE and it.key not in reported
+        it
+        for it in foreign
+        if it.effect is not AnnotationEffect.NONE
+        and it.key not in reported
+        # An unknown tool may well go on reading its key.
+        and it.controller is not _UNKNOWN_TOOL
     ]
     if not lost:
         return None

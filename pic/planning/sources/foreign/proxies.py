@@ -302,3 +302,125 @@ SKIPPER = Controller(
     aws-load-balancer-* | setup | load balancer in front
     """,
 )
+
+POMERIUM = Controller(
+    "pomerium",
+    "Pomerium",
+    "https://www.pomerium.com/docs/deploy/k8s/ingress",
+    ("ingress.pomerium.io/",),
+    ("pomerium", "pomerium-*"),
+    """
+    policy | plugins | rules that say who gets in
+    allow_any_authenticated_user | login | lets in everyone who has logged in
+    allowed_users | login | lets in these users after a login
+    allowed_domains | login | lets in the users of these email domains after a login
+    allowed_idp_claims | login | lets in users with these claims after a login
+    allow_public_unauthenticated_access | setup | makes the proxy ask for no login
+    tls_downstream_client_ca_secret | certificate | asks visitors for a client certificate
+    identity_provider_secret | detail | client of the login at the identity provider
+    idp_access_token_allowed_audiences | detail | which tokens count as a login
+    bearer_token_format | detail | how a token is read
+    depends_on | detail | further hosts that one login covers
+    cors_allow_preflight | detail | CORS preflight requests skip the login
+    pass_identity_headers | headers | tells the backend who has logged in
+    kubernetes_service_account_token_secret | headers | sends a token to the backend
+    set_request_headers* | headers | sets headers for the backend
+    remove_request_headers | headers | removes headers for the backend
+    set_response_headers* | headers | sets headers of responses
+    rewrite_response_headers | headers | changes headers of responses
+    preserve_host_header | visitors-host | sends the host of the visitor to the backend
+    host_rewrite* | host-header | sets the Host header for the backend
+    host_path_regex_rewrite_* | host-header | makes the Host header from the path
+    prefix_rewrite | rewrite | changes the path that the backend gets
+    regex_rewrite_* | rewrite | changes the path that the backend gets
+    path_regex | regex | reads paths as regular expressions
+    secure_upstream | scheme | speaks HTTPS to the backend
+    tls_server_name | server-name | sets the TLS server name for the backend
+    tls_client_secret | tuning | client certificate for the backend
+    tls_custom_ca_secret | tuning | checks the certificate of the backend
+    tls_skip_verify | detail | does not check the certificate of the backend
+    tcp_upstream | ports | tunnels plain TCP
+    allow_websockets | websocket | WebSockets
+    health_checks | health | checks the pods
+    load_balancing_policy | tuning | how the pod is chosen
+    timeout | tuning | time for a request
+    idle_timeout | tuning | time for which a connection may be silent
+    service_proxy_upstream | setup | sends to the Service in place of its pods, as pic does
+    name | setup | name of the route in Pomerium
+    description | setup | text for the route in Pomerium
+    logo_url | setup | picture for the route in Pomerium
+    """,
+    retired="""
+    allowed_groups | login | lets in these groups after a login (older releases)
+    """,
+)
+
+NGROK = Controller(
+    "ngrok",
+    "ngrok",
+    "https://github.com/ngrok/ngrok-operator",
+    ("k8s.ngrok.com/", "ngrok.com/"),
+    ("ngrok", "ngrok-*"),
+    """
+    traffic-policy | plugins | a policy: logins, address lists, rewrites, headers
+    bindings | internal | each value but public keeps the host off the internet
+    app-protocols | scheme | protocol of each port of the backend
+    url | ports | address at which a Service gets TCP or TLS
+    computed-url | setup | address that ngrok has reserved
+    mapping-strategy | setup | which endpoints ngrok creates
+    pooling-enabled | routing | splits requests between the endpoints of one address
+    description | setup | text for the endpoint in ngrok
+    metadata | setup | data for the endpoint in ngrok
+    """,
+    retired="""
+    modules | plugins | modules: logins, address lists, headers (older releases)
+    ip-policy-ids | allowed | allows only the addresses of these policies (older releases)
+    webhook-verification-provider | login | lets in only signed webhooks (older releases)
+    webhook-verification-secret-* | detail | key of those signatures (older releases)
+    request-headers-* | headers | changes headers for the backend (older releases)
+    response-headers-* | headers | changes headers of responses (older releases)
+    https-compression | tuning | compresses responses (older releases)
+    tls-min-version | tls | lowest TLS version (older releases)
+    """,
+)
+
+# Higress also reads most of these names with the prefix of ingress-nginx, whose table has them.
+HIGRESS = Controller(
+    "higress",
+    "Higress",
+    "https://github.com/alibaba/higress/tree/main/pkg/ingress/kube/annotations",
+    ("higress.io/",),
+    ("higress", "higress-*"),
+    """
+    auth-type | basic | asks for a name and a password
+    auth-secret | basic | names the Secret with the passwords
+    auth-secret-type | detail | form of the Secret with the passwords
+    auth-realm | detail | text of the password dialog
+    auth-tls-secret | certificate | asks visitors for a client certificate
+    whitelist-source-range | allowed | allows only these addresses
+    backend-protocol | scheme | protocol of the backend: HTTP, HTTP2, HTTPS, GRPC or GRPCS
+    proxy-ssl-name | server-name | sets the TLS server name for the backend
+    proxy-ssl-* | tuning | TLS to the backend
+    rewrite-* | rewrite | changes the path that the backend gets
+    upstream-vhost | host-header | sets the Host header for the backend
+    ssl-redirect | https | redirects to HTTPS
+    force-ssl-redirect | https | redirects to HTTPS
+    ssl-cipher | tls | ciphers
+    permanent-redirect* | redirect | redirects every request
+    temporal-redirect | redirect | redirects every request
+    app-root | redirect | redirects / to another path
+    enable-cors | headers | answers CORS requests
+    cors-* | headers | headers of CORS
+    canary* | routing | takes a part of the requests of another Ingress
+    destination | routing | backend in place of that of the rule
+    default-backend | routing | Service that answers if the backend cannot
+    custom-http-errors | routing | errors for which that Service answers
+    route-limit-* | limits | limits requests
+    timeout | tuning | time for a request
+    proxy-next-upstream* | tuning | when a request is repeated
+    load-balance | tuning | how the pod is chosen
+    upstream-hash-by | sticky | leads similar requests to the same pod
+    affinity* | sticky | leads a visitor to the same pod
+    session-cookie-* | sticky | cookie of sticky sessions
+    """,
+)

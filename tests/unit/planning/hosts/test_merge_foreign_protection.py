@@ -8,7 +8,9 @@ from pic.model.notices import Reason, Verdict
 from pic.planning.sources.annotations import PREFIX
 from pic.settings.chart_values import settings_of
 from pic.settings.parse import ForeignProtection, parse
+from tests.histories import dashboard
 from tests.support import api, controllers, hand_made
+from tests.support.homelab import Homelab
 from tests.support.publishing import publishing
 from tests.support.routes import EXPOSED, World, ingress, with_metadata
 from tests.support.wording import says
@@ -22,7 +24,17 @@ def having(annotations, **metadata):
     return with_metadata(ingress(), annotations=annotations, **metadata)
 
 
-@pytest.mark.parametrize("written", [LOGIN, LIST, {controllers.MIDDLEWARES: "auth@file"}])
+@pytest.mark.parametrize(
+    "written",
+    [
+        LOGIN,
+        LIST,
+        {controllers.MIDDLEWARES: "auth@file"},
+        {"ingress.pomerium.io/policy": "- allow: {}"},
+        {"k8s.ngrok.com/bindings": "internal"},
+        {"higress.io/whitelist-source-range": "10.0.0.0/8"},
+    ],
+)
 def test_a_new_host_is_refused_unless_the_setting_is_warn(written):
     assert World().see(having(written)) == {}
     assert World(foreignProtection="").see(having(written)) == {}
@@ -73,11 +85,33 @@ def test_a_live_host_stays_as_it_is_with_a_warning():
     assert [it.reason for it in world.plan.notices] == [Reason.FOREIGN_PROTECTION]
 
 
-def test_a_host_that_moves_to_another_namespace_is_not_new():
+def test_a_move_to_another_namespace_does_not_publish_a_protected_backend():
     world = World(tenants="one").deploy(ingress())
+    moved = {"namespace": "team", "uid": "other"}
 
-    assert world.see(having(LOGIN, namespace="team", uid="other")) == EXPOSED
+    assert world.see(having(LOGIN, **moved)) == {}
+    assert world.see(having(LOGIN | {f"{PREFIX}sso": "false"}, **moved)) == EXPOSED
     assert [it.namespace for it in world.plan.resources] == ["team"]
+
+
+@pytest.mark.parametrize("setting", ["", "hold"])
+def test_a_protecting_word_under_an_unknown_prefix_only_warns(setting):
+    world = World(foreignProtection=setting)
+    guess = {"example.org/auth-url": "https://sso.example.com"}
+
+    assert world.see(having(guess)) == EXPOSED
+    assert says(world.notices, "ForeignProtection", "example.org/auth-url")
+    assert world.see(having(guess | LOGIN)) == {}
+    assert world.see(having(guess | {f"{PREFIX}sso": "false"})) == EXPOSED
+    assert not world.plan.notices
+
+
+@pytest.mark.parametrize("setting", ["", "hold"])
+def test_the_name_of_a_policy_is_not_taken_for_an_annotation_of_an_unknown_tool(setting):
+    targets = [{"kind": "Gateway", "name": "public"}]
+    policy = named("SecurityPolicy", "edge/oidc", {"targetRefs": targets, "oidc": {"a": "b"}})
+
+    assert World(foreignProtection=setting).see(gateway(), route(), policy) == {}
 
 
 def test_a_host_behind_an_ingress_controller_only_gets_a_warning():
@@ -101,6 +135,52 @@ def test_a_take_over_is_not_new_and_is_held_if_it_bypasses_the_old_backend(tmp_p
 
         assert [it.verdict for it in plan.held] == held
         assert (made.row().nice_id == made.nice_id) is bool(held)
+
+
+def deploy_wiki(folder, from_dashboard, **settings):
+    lab = Homelab(folder)
+    lab.project(**settings)
+    lab.ingress("red/stays", "c", class_name="pangolin")
+    lab.ingress("red/wiki", "a", class_name="pangolin")
+    lab.deploy()
+    dashboard.edit(lab.server, "a.example.com", from_dashboard, value=True)
+    return lab
+
+
+def put_with_login(lab, name, path="/"):
+    body = lab.ingress(f"red/{name}", "a", class_name="pangolin", path=path)
+    lab.put("Ingress", "red", name, with_metadata(body, annotations=LOGIN))
+
+
+@pytest.mark.parametrize("setting", ["", "hold"])
+@pytest.mark.parametrize(("from_dashboard", "stays_closed"), [("link", True), ("password", False)])
+def test_a_closed_host_does_not_return_as_a_public_one(
+    tmp_path, setting, from_dashboard, stays_closed
+):
+    lab = deploy_wiki(tmp_path, from_dashboard, foreignProtection=setting)
+
+    def is_blocked_after_a_run():
+        lab.deploy()
+        (live,) = dashboard.lives(lab.server.store, "a.example.com")
+        return live.door.blocked
+
+    lab.delete("Ingress", "red", "wiki")
+    assert is_blocked_after_a_run()
+    put_with_login(lab, "wiki")
+    assert [is_blocked_after_a_run(), is_blocked_after_a_run()] == [stays_closed] * 2
+    lab.ingress("red/wiki", "a", class_name="pangolin")
+    assert not is_blocked_after_a_run()
+
+
+@pytest.mark.parametrize(("from_dashboard", "joins"), [("link", False), ("password", True)])
+def test_a_protected_path_joins_only_a_host_with_a_login(tmp_path, from_dashboard, joins):
+    lab = deploy_wiki(tmp_path, from_dashboard)
+    put_with_login(lab, "admin", "/admin")
+
+    lab.deploy()
+
+    (live,) = dashboard.lives(lab.server.store, "a.example.com")
+    assert ("/admin" in str(lab.server.store.targets), live.door.blocked) == (joins, False)
 
 
 def test_the_chart_sets_a_value_only_if_its_user_does():

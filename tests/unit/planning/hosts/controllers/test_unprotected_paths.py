@@ -1,4 +1,4 @@
-"""Tests what `pic:foreignProtection: hold` keeps out of new and of live hosts."""
+"""Tests what `pic:foreignProtection` keeps out of new and of live hosts."""
 
 import pytest
 
@@ -16,8 +16,9 @@ TARGETS = [{"kind": "HTTPRoute", "name": "admin"}]
 POLICY = named("SecurityPolicy", "apps/guard", {"targetRefs": TARGETS, "oidc": {"clientID": "a"}})
 
 
-def test_a_protected_route_does_not_join_but_closings_arrive():
-    world = World(foreignProtection="hold").deploy(gateway(), route())
+@pytest.mark.parametrize("setting", ["", "hold"])
+def test_a_protected_route_does_not_join_but_closings_arrive(setting):
+    world = World(foreignProtection=setting).deploy(gateway(), route())
     before, others = world.backends, (gateway(), ADMIN, POLICY)
 
     assert world.deploy(route(), *others).see(route(), *others) == HELD
@@ -28,9 +29,10 @@ def test_a_protected_route_does_not_join_but_closings_arrive():
     assert world.see(gateway(), route(), annotated(ADMIN, sso="false"), POLICY) == EXPOSED
 
 
-def test_a_served_route_stays_and_lets_others_change_but_does_not_grow():
+@pytest.mark.parametrize("setting", ["", "hold"])
+def test_a_served_route_stays_and_lets_others_change_but_does_not_grow(setting):
     world = World(foreignProtection="warn").deploy(gateway(), route(), ADMIN, POLICY)
-    world.values["foreignProtection"] = "hold"
+    world.values["foreignProtection"] = setting
     grown = route(rule("/admin"), rule("/more"), key="apps/admin")
 
     assert world.see(gateway(), route(rule("/new")), ADMIN, POLICY) == EXPOSED
@@ -44,9 +46,10 @@ def at(path, **annotations):
     return body
 
 
-def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path):
+@pytest.mark.parametrize("setting", [None, ForeignProtection.HOLD])
+def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path, setting):
     admin = at("/admin", **{"nginx.ingress.kubernetes.io/auth-url": "https://sso.example.com"})
-    hold = {"foreign_protection": ForeignProtection.HOLD}
+    hold = {"foreign_protection": setting}
     with publishing.publishing(tmp_path) as stack:
 
         def deployed(*ingresses, **settings):
@@ -56,7 +59,7 @@ def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path):
 
         assert deployed(at("/"), **hold) == (1, False)
         assert [deployed(at("/"), admin, **hold) for _ in range(2)] == [(1, True)] * 2
-        assert deployed(at("/"), admin) == (2, False)
+        assert deployed(at("/"), admin, foreign_protection=ForeignProtection.WARN) == (2, False)
         assert deployed(at("/"), admin, **hold) == (2, False)
         assert deployed(at("/"), admin, at("/new"), **hold) == (3, False)
 

@@ -1,6 +1,7 @@
 """Tests which annotations of other controllers are known, and what is lost with them."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -76,6 +77,19 @@ PROTECTS, LOST, NONE = AnnotationEffect.PROTECTS, AnnotationEffect.LOST, Annotat
             "default-mtls@kubernetescrd",
             PROTECTS,
         ),
+        ("ingress.pomerium.io/allow_any_authenticated_user", "true", PROTECTS),
+        ("ingress.pomerium.io/allow_any_authenticated_user", "false", NONE),
+        ("ingress.pomerium.io/allowed_users", "[ann@example.com]", PROTECTS),
+        ("ingress.pomerium.io/allow_public_unauthenticated_access", "true", NONE),
+        ("ingress.pomerium.io/tls_client_secret", "backend", LOST),
+        ("ngrok.com/traffic-policy", "door", PROTECTS),
+        ("k8s.ngrok.com/modules", "door", PROTECTS),
+        ("k8s.ngrok.com/ip-policy-ids", "ipp_1", PROTECTS),
+        ("k8s.ngrok.com/bindings", "public", NONE),
+        ("higress.io/auth-secret", "users", PROTECTS),
+        ("higress.io/auth-realm", "x", NONE),
+        ("example.com/auth-url", "x", PROTECTS),
+        ("example.com/auth", "false", NONE),
         ("konghq.com/preserve-host", "true", NONE),
         ("newt-sidecar/auth-sso", "true", PROTECTS),
         ("newt-sidecar/auth-sso", "false", NONE),
@@ -115,7 +129,7 @@ def test_what_is_lost_depends_on_the_annotation_and_its_value(
         "cert-manager.io/cluster-issuer",
         "kubernetes.io/ingress.class",
         "external-dns.alpha.kubernetes.io/hostname",
-        "example.com/auth-url",
+        "example.com/author",
         "auth-url",
         f"{LB}aws-load-balancer-type",
         "load-balancer.hetzner.cloud/use-private-ip",
@@ -137,6 +151,12 @@ def test_the_table_has_the_annotations_of_many_controllers() -> None:
     assert {controller.name for controller in CONTROLLERS} >= {
         *("nginx", "traefik", "haproxy", "kong", "contour", "alb", "f5-nginx", "gce")
     }
+
+
+def test_the_manual_names_every_controller() -> None:
+    page = " ".join((Path(__file__).parents[5] / "docs/limits.md").read_text().split())
+
+    assert [controller.title for controller in CONTROLLERS if controller.title not in page] == []
 
 
 def test_every_controller_but_contour_gce_and_cilium_has_words_that_protect() -> None:
@@ -207,6 +227,7 @@ def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
         (f"{NGINX}rewrite-target", None, None),
         ("newt-sidecar/enabled", "0", "false"),
         (f"{LB}load-balancer-source-ranges", "192.0.2.0/24", "true"),
+        ("gethomepage.dev/widget.password", "made-up", "true"),
         ("pangolin.p3l1.de/site", "", ""),
     ],
 )

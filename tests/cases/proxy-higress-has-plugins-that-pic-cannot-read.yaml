@@ -1,4 +1,4 @@
-what: pic has no table for Higress, and so warns about the proxy although it does not see the allow list.
+what: pic cannot read the plugins of Higress, and so warns about the proxy although it sees no filter.
 source: written for this case
 settings:
   hostPolicy:
@@ -34,7 +34,7 @@ manifests: |
   metadata:
     namespace: apps
     name: web
-    annotations: {pangolin.ingress.k8s.io/enabled: 'true', higress.io/whitelist-source-range: 10.0.0.0/8}
+    annotations: {pangolin.ingress.k8s.io/enabled: 'true', higress.io/timeout: '5'}
   spec:
     ingressClassName: higress
     rules:
