@@ -147,6 +147,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         held=" ".join(entry.held),
         proxy=_proxy_value(entry.proxy) if entry.proxy else None,
         movedFrom=entry.moved_from,
+        secondNameOf=entry.second_name_of,
         formerUid=entry.former_uid,
         access=access.as_stored(entry.access),
         roleIds=list(entry.role_ids),
@@ -169,6 +170,7 @@ def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
         filters=proxy.filters,
         public=" ".join(proxy.public),
         sources=" ".join(proxy.sources),
+        backends=" ".join(proxy.backends),
         protected=" ".join(proxy.protected),
         passed=[
             {"name": it.name, "kind": it.kind, "marks": " ".join(it.marks)} for it in proxy.passed

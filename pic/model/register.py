@@ -97,6 +97,8 @@ class ProxyEntry:
         sources: A mark for each route that has asked for the host, as long as it is served there.
         protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
         passed: Each filter that is not harmless, also one that is missed or whose route is absent.
+        backends: A mark for each backend of the routes, if the host has a login from Pangolin's
+            dashboard (`guard.second_names`).
     """
 
     address: str
@@ -106,6 +108,7 @@ class ProxyEntry:
     sources: tuple[str, ...] = ()
     protected: tuple[str, ...] = ()
     passed: tuple[PassedFilter, ...] = ()
+    backends: tuple[str, ...] = ()
 
     @property
     def protects(self) -> bool:
@@ -135,6 +138,8 @@ class HostEntry(HostOrPort):
             login or rules of theirs that a hold has copied into `sso` or `access`.
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
+        second_name_of: The host whose login from the dashboard this unpublished host would bypass.
+            `unmanaged` has that login.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
         shared: The routes and filters at its proxy that a user has approved, each as a short text
             such as `apps/shop@hash`.
@@ -169,6 +174,7 @@ class HostEntry(HostOrPort):
     role_ids: tuple[int, ...] = ()
     unmanaged: AccessPolicy = OPEN
     withheld: bool = False
+    second_name_of: str = ""
     former_uid: str = ""
     shared: tuple[str, ...] = ()
     gateways: tuple[str, ...] = ()

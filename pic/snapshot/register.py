@@ -298,6 +298,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         unmanaged=unmanaged.from_json(map_field(value, "unmanaged")),
         withheld=value.get("withheld") is True,
         login_by_default=value.get("loginByDefault") is True,
+        second_name_of=text(value.get("secondNameOf")),
         former_uid=text(value.get("formerUid")),
         gateways=_words(value, "gateways"),
         proxy=_proxy(map_field(value, "proxy")),
@@ -319,6 +320,7 @@ def _proxy(value: Raw) -> ProxyEntry | None:
         _words(value, "sources"),
         _words(value, "protected"),
         tuple(map(_passed_filter, list_field(value, "passed"))),
+        _words(value, "backends"),
     )
 
 

@@ -6,7 +6,8 @@ The *register* is a set of ConfigMaps with one entry for each host and DNS recor
 Begin with `judge`, which has the steps in their order:
 
 - `subjects` puts together the register entry, the live form and the planned form of each host and
-  DNS record. `renames` gives a renamed host the entry of its old name.
+  DNS record. `renames` gives a renamed host the entry of its old name, and a second name the
+  login that `second_names` finds.
 - `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
   `server_names`. `take_overs` adds those after which strangers reach more.
 - `deletions` adds the deletions that would lose what pic cannot make again, and closes their hosts.

@@ -423,14 +423,17 @@ def _with_renamed_hosts(
     """Return a request in whose memory each renamed host has the history of its old name.
 
     If an Ingress changes wiki.example.com to docs.example.com, the guard can then notice that the
-    new name lacks the login of the old one.
+    new name lacks the login of the old one. The same goes for a second name of a host that has a
+    login from Pangolin's dashboard.
     """
     removed = request.memory.register.hosts.keys() - {it.host for it in desired.resources}
-    if not removed:
+    if all(resource.adopts for resource in desired.resources):
         return request
     from pic.planning.guard import renames  # noqa: PLC0415 - few runs need it
 
-    return renames.with_inherited_entries(request, sorted(removed), desired, inventory)
+    if removed:
+        request = renames.with_inherited_entries(request, sorted(removed), desired, inventory)
+    return renames.with_bypassed_logins(request, desired)
 
 
 def _shared_host_guard(

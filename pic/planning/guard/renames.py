@@ -4,24 +4,27 @@ Pangolin gets a new resource for a new name, without the protection of the old o
 entry as its history, the new name is judged like a host that returns, in this run and in later
 ones. The new name may come many runs after the old one has left.
 
+A new public host that is no rename may still be a second name of another host (`second_names`). It
+inherits only that host's login from the dashboard, and only as long as it would be public.
+
 The *register* is pic's memory between runs, and a *gone* entry is that of a removed host. A
 *source* is the Ingress or route that asks for a host. An entry's `unmanaged` is the protection that
 others have set in Pangolin's dashboard, and `OPEN` means none.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
 from pic.model import reach, servers
-from pic.model.backends import Backend
+from pic.model.access import Access
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
-from pic.model.policy import OPEN
-from pic.model.reach import PathRoute
+from pic.model.policy import LOGINS, OPEN, AccessLevel
 from pic.model.register import GoneBy, HostEntry, moment
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
+from pic.planning.guard.second_names import DashboardLogin, SecondNames
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import mark_of
 from pic.planning.ownership import moves
@@ -56,7 +59,53 @@ def with_inherited_entries(
             # Protection from the dashboard comes first, since no annotation brings it along.
             old = max(old_names, key=lambda it: (it.unmanaged != OPEN, _left_at(it, memory)))
             hosts[new.host] = _inherited(old, new, memory)
+    return _with_entries(request, hosts)
+
+
+def with_bypassed_logins(request: PlanRequest, desired: Desired) -> PlanRequest:
+    """Return a request in whose memory each new public host has the login that it would bypass.
+
+    The hold stores that entry, so the new host still waits after the other host is removed.
+    """
+    memory = request.memory
+    hosts = dict(memory.register.hosts)
+    second_names = SecondNames(request, desired)
+    for new in desired.resources:
+        if new.adopts or new.port:
+            continue
+        last = memory.last_entry(new.host)
+        if new.spec.policy.level is not AccessLevel.PUBLIC:
+            if last and last.second_name_of:
+                without_login = last.unmanaged.taking(OPEN, LOGINS)
+                hosts[new.host] = replace(last, unmanaged=without_login, second_name_of="")
+            continue
+        waits_already = last is not None and last.unmanaged.has_login
+        if waits_already or not _is_new(new, request):
+            continue
+        if login := second_names.find_bypassed_login(new):
+            hosts[new.host] = _inherit_login(login, new, memory)
+    return _with_entries(request, hosts)
+
+
+def _with_entries(request: PlanRequest, hosts: Mapping[str, HostEntry]) -> PlanRequest:
+    memory = request.memory
     return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
+
+
+def _inherit_login(login: DashboardLogin, new: Resource, memory: Memory) -> HostEntry:
+    """Return a gone entry for a second name, with the login of the other host."""
+    # The host's own rules need no second approval, unless they defeat a login of its own.
+    rules = None if new.spec.policy.has_login else new.spec.access.rules
+    without_login = HostEntry(
+        new.host,
+        *new.key,
+        source=new.owners[0].entry,
+        access=Access(rules=rules),
+        tenants=new.tenants,
+    )
+    entry = _inherited(without_login, new, memory)
+    with_login = entry.unmanaged.taking(login.policy, LOGINS)
+    return replace(entry, unmanaged=with_login, second_name_of=login.host)
 
 
 def _protected_entries(
@@ -90,7 +139,7 @@ def _have_successors(
     """Say whether the source of some removed hosts has since published as many new hosts.
 
     Their renames are then complete. If old.example.com has become wiki.example.com, a later
-    docs.example.com of the same Ingress is only a second name, and inherits nothing.
+    docs.example.com of the same Ingress is only a second name, and no rename.
     """
     memory = request.memory
     old = old_names[0]
@@ -137,20 +186,10 @@ def _has_backend(new: Resource, live_objects: Sequence[LiveResource], snapshot: 
     """Say whether a new host may reach a backend of a removed host, which has `live_objects`."""
     if not live_objects:
         return True  # The old name is gone or was held itself, so its backends are unknown.
-    old_routes = _routes_without_paths(live_objects[0], snapshot)
-    new_routes = _routes_without_paths(new, snapshot)
+    old_routes = reached.without_paths(live_objects[0].spec.targets, snapshot)
+    new_routes = reached.without_paths(new.spec.targets, snapshot)
     to_other_backends = reach.gained(old_routes, new_routes)
     return len(to_other_backends) < len(set(new_routes))
-
-
-def _routes_without_paths(host: Resource | LiveResource, snapshot: Snapshot) -> list[PathRoute]:
-    """Return the routes of a host as if each of its backends served the whole host.
-
-    pic may not have read the paths of a host that it removes, so only the addresses count.
-    """
-    backends = {Backend(it.ip, it.port) for it in host.spec.targets}
-    # These backends have the default site 0. Their addresses are read as those of the cluster.
-    return reached.of_targets(backends, snapshot, cluster_sites=[0])
 
 
 def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
@@ -181,4 +220,5 @@ def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
         tenants=old.tenants,
         unmanaged=old.unmanaged,
         proxy=old.proxy,
+        second_name_of=old.second_name_of,
     )

@@ -167,6 +167,16 @@ def _with_allow_list_reason(
     return replace(change, reason=reason)
 
 
+def _explain_second_name(change: GuardedChange, other_host: str) -> str:
+    """Return why a new public host waits, which would bypass the login of `other_host`."""
+    reason = (
+        f"the host may lead to the same application as {other_host}, without the login that"
+        f" {other_host} got in Pangolin's dashboard. To protect the new host, add the annotation"
+        f" {annotations.PREFIX}sso or {annotations.PREFIX}{SECRET_REFS['password']}"
+    )
+    return reason if change.ends_login_or_block else f"{change.reason}. Besides, {reason}"
+
+
 @frozen
 class _WidenedHost:
     """Describes the widenings of one host.
@@ -204,14 +214,17 @@ class _WidenedHost:
         unmanaged_locks = [LOCKS[it] for it in before.locks if it not in own_locks]
         example = f", such as its {unmanaged_locks[0]}" if unmanaged_locks else ""
         note = _UNMANAGED_NOTE.format(example)
+        other_host = "" if self.host.current else self.host.entry.second_name_of
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
+            if other_host:
+                reason = _explain_second_name(change, other_host)
             older = older_differences.get(change.ends_login_or_block)
             yield replace(
                 change,
                 reason=reason,
                 older_difference=older,
-                ignores_limit=loses_unmanaged or is_taken_over,
+                ignores_limit=loses_unmanaged or is_taken_over or bool(other_host),
                 opens=opens,
             )
 

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pic.model import names, reach
 from pic.model.backends import Backend, MatchType, RewriteType
+from pic.model.notices import Ref, digest_of
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import Resource, Snapshot
 from pic.model.ports import Port
@@ -174,6 +175,40 @@ def of_targets(
                 backend += f" by {target.method}"
             routes.append(PathRoute(match, backend + _rewrite(target, match), priority))
     return routes
+
+
+def without_paths(targets: Iterable[Backend], snapshot: Snapshot) -> list[PathRoute]:
+    """Return the routes of a host as if each of its backends served the whole host.
+
+    Pangolin's list does not show the paths of a host, so only the addresses count.
+    """
+    backends = {Backend(target.ip, target.port) for target in targets}
+    # These backends have the default site 0. Their addresses are read as those of the cluster.
+    return of_targets(backends, snapshot, cluster_sites=[0])
+
+
+def mark_backend(namespace: str, backend: str) -> str:
+    """Return the short hash by which the register remembers that a namespace uses a backend."""
+    return digest_of(namespace, backend)[:8]
+
+
+def mark_backends_at_proxy(
+    virtual_host: VirtualHost, sources: Collection[Ref], snapshot: Snapshot
+) -> set[str]:
+    """Return the marks of the backends to which a proxy sends the requests for a host.
+
+    Unrelated hosts share wildcard routes and default backends, so those count only if they belong
+    to the host's `sources`.
+    """
+    marks = set()
+    for served in virtual_host.served:
+        for route in served.routes:
+            if route.host != virtual_host.host and served.about not in sources:
+                continue
+            for backend in route.rule.backends:
+                name = _backend_name(backend, backend.port or route.port, snapshot)
+                marks.add(mark_backend(served.about.namespace, name))
+    return marks
 
 
 def is_served(target: Backend) -> bool:

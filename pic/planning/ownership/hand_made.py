@@ -72,6 +72,28 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     )
 
 
+def login(live: LiveResource, memory: Memory) -> AccessPolicy:
+    """Return the login methods of a resource that pic has not set; `OPEN` if it has none.
+
+    The result has only what Pangolin's list shows, so a whitelist has no addresses.
+    """
+    live_policy = live.policy
+    # A killed run may leave a resource without backends, and with Pangolin's default login.
+    if not live.is_observed or not live_policy.has_login or live.is_bare:
+        return OPEN
+    by_hand = access(live, memory)
+    own = _entry(live, memory).access.filled_from(memory.access_to_clear(live.host))
+    # pic has set nothing on a resource that it is about to take over (`offered`).
+    has_whitelist = live_policy.emails is not None and (live.offered or own.emails is None)
+    return AccessPolicy(
+        sso=live_policy.sso if live.offered else by_hand.sso,
+        emails=() if has_whitelist else None,
+        password=by_hand.password,
+        pincode=by_hand.pincode,
+        basic_auth=by_hand.basic_auth,
+    )
+
+
 def _entry(live: LiveResource, memory: Memory) -> HostEntry:
     """Return the entry that says what pic has set for a live host.
 

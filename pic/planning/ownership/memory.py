@@ -332,7 +332,8 @@ class Memory:
         return (
             isinstance(entry, HostEntry)
             and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
-            and not self.limits.is_of_preview(entry)
+            # A second name waits for the login of a host that may still be live.
+            and (bool(entry.second_name_of) or not self.limits.is_of_preview(entry))
             # The host was protected if making it public (`OPEN`) would be a widening, or if its
             # proxy had a filter that the guard would miss.
             and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.protects))

@@ -43,6 +43,7 @@ _UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 _UNVERSIONED = (
     "role_ids",
     "unmanaged",
+    "second_name_of",
     "former_uid",
     "gateways",
     "last_move",
@@ -351,6 +352,7 @@ class RegisterBuilder:
             role_ids=self._role_ids(entry.host, approved.roles if access.roles else ()),
             unmanaged=entry.unmanaged if is_live else _set_by_others(approved, own=set_by_pic),
             withheld=True,
+            second_name_of=last.second_name_of if last else "",
         )
 
     def _role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:

@@ -36,7 +36,7 @@ from pic.planning.guard.proxies.lost_logins import ProxyLogins
 from pic.planning.guard.proxies.offers import ProxyOffers
 from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, still_approved
 from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
-from pic.planning.hosts import effective_access
+from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.virtual_hosts import (
     UNVERIFIED,
@@ -46,7 +46,7 @@ from pic.planning.hosts.proxies.virtual_hosts import (
     mark_of,
 )
 from pic.planning.notice_log import NoticeLog, ReachedThrough
-from pic.planning.ownership import moves
+from pic.planning.ownership import hand_made, moves
 from pic.planning.ownership.memory import PlanRequest
 from pic.settings.parse import ForeignProtection
 
@@ -437,6 +437,22 @@ class SharedHostGuard:
         present += map(ExposedItem.of_filter, virtual_host.unknown(OPEN))
         return tuple(sorted(still_approved(approved, present, is_held=resource.held)))
 
+    def _mark_backends(
+        self, resource: Resource, virtual_host: VirtualHost, before: ProxyEntry | None
+    ) -> tuple[str, ...]:
+        """Return the marks of a host's backends, if it has a login from Pangolin's dashboard.
+
+        With them, pic recognises a second name of the host after its routes are gone.
+        """
+        live = self._hosts.current(resource)
+        if live is None or not hand_made.login(live, self._request.memory).has_login:
+            return ()
+        sources = self._sources_by_host.get(resource.host, ())
+        marks = reached.mark_backends_at_proxy(virtual_host, sources, self._request.snapshot)
+        if before and resource.held:
+            marks.update(before.backends)
+        return tuple(sorted(marks))
+
     def _proxy_entry(self, resource: Resource, unapproved: Unapproved) -> ProxyEntry:
         """Return the routes and filters that the register must keep for a host.
 
@@ -468,6 +484,7 @@ class SharedHostGuard:
         with_filters = bypasses.passed(virtual_host, before if keeps_filters else None)
         return replace(
             with_filters,
+            backends=self._mark_backends(resource, virtual_host, before),
             public=tuple(sorted(public)) if strangers.can_enter(self._policy(resource)) else (),
             sources=tuple(sorted(sources)),
         )

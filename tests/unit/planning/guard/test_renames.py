@@ -82,15 +82,15 @@ def test_a_name_that_was_public_earlier_is_held_too(publisher):
 
 
 def other_backend():
-    body = ingress("web", NEW)
+    body = ingress("other", NEW)
     body["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = "shop"
     return body
 
 
 @pytest.mark.parametrize(
     "new",
-    [ingress("web", NEW, namespace="team"), ingress("other", NEW), other_backend()],
-    ids=["namespace", "source", "backend"],
+    [ingress("web", NEW, namespace="team"), other_backend()],
+    ids=["namespace", "source-and-backend"],
 )
 def test_an_unrelated_new_host_is_not_held(publisher, new):
     protected(publisher)

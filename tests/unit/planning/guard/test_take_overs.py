@@ -107,6 +107,7 @@ def test_a_bare_name_is_never_the_service(publisher):
 
 
 def test_one_digest_approves_the_new_paths_and_the_lost_login(publisher):
+    publisher.ingresses(ingress("web", HOST))
     made = HandMade.of(publisher.server, sso=True)
 
     [held] = publisher.deploy().plan.held

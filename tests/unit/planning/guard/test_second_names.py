@@ -1,0 +1,220 @@
+"""Tests that a new public host does not bypass the login that another has from the dashboard."""
+
+from datetime import timedelta
+
+import pytest
+
+from pic.model.notices import Verdict
+from pic.settings.parse import Tenants
+from tests.histories import dashboard, objects
+from tests.support import controllers
+from tests.support.api import CORE, ingress, service
+from tests.support.pangolin_server import on_each_profile
+from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
+
+NEW = "new.example.com"
+SHOP = service() | {"metadata": {"name": "shop", "namespace": "prod"}}
+WEB, ALIAS = ingress("web", HOST), ingress("alias", NEW)
+
+
+@pytest.fixture
+def version():
+    return None
+
+
+@pytest.fixture
+def publisher(tmp_path, version):
+    with publishing(tmp_path, version) as publisher:
+        yield publisher
+
+
+def deploy(publisher, *ingresses, **settings):
+    """Deploy, and return the held changes by host."""
+    publisher.ingresses(ingress("stays", "stays.example.com"), *ingresses)
+    publisher.api.set_objects(f"{CORE}/services", service(), service("team"), SHOP)
+    held = publisher.deploy(**settings).plan.held
+    by_host = {change.host: change for change in held}
+    assert len(by_host) == len(held)
+    return by_host
+
+
+def protect(publisher, part="password", *, value=True):
+    deploy(publisher, WEB)
+    dashboard.edit(publisher.server, HOST, part, value)
+
+
+def is_published(server):
+    return any(route.host == NEW for route in server.routes)
+
+
+def to_shop(name, *, path="/"):
+    body = ingress(name, NEW)
+    [rule] = body["spec"]["rules"][0]["http"]["paths"]
+    rule["backend"]["service"]["name"] = "shop"
+    rule["path"] = path
+    return body
+
+
+def with_both_names():
+    body = to_shop("web")
+    body["spec"]["rules"] += WEB["spec"]["rules"]
+    return body
+
+
+@pytest.mark.parametrize(
+    "ingresses",
+    [
+        pytest.param([WEB, ingress("alias", NEW, sso="false")], id="backend"),
+        pytest.param([WEB, ALIAS, to_shop("shop", path="/shop")], id="one-of-two-backends"),
+        pytest.param([WEB, ingress("alias", NEW, rules="allow path /api/*")], id="with-rules"),
+        pytest.param([with_both_names()], id="ingress"),
+        pytest.param([ALIAS], id="backend-of-closed-host"),
+        pytest.param([to_shop("web")], id="ingress-of-closed-host"),
+    ],
+)
+def test_a_second_name_waits_for_one_approval(publisher, ingresses):
+    protect(publisher)
+
+    first, second = (deploy(publisher, *ingresses, tenants=Tenants.ONE)[NEW] for _ in range(2))
+
+    assert (first, first.verdict, first.opens) == (second, Verdict.WEAKENED, True)
+    assert not is_published(publisher.server)
+    deploy(publisher, *ingresses, acknowledge=first.digest)
+    assert (NEW in deploy(publisher, *ingresses), publisher.server.reach(NEW)) == (False, "open")
+
+
+@on_each_profile
+@pytest.mark.parametrize(
+    ("part", "value"), [("password", True), ("sso", True), ("whitelist", ["ann@example.com"])]
+)
+def test_an_ordinary_run_sees_the_login(publisher, part, value):
+    protect(publisher, part, value=value)
+
+    assert NEW in deploy(publisher, WEB, ALIAS)
+    assert not is_published(publisher.server)
+
+
+def test_the_login_of_a_shared_policy_counts(publisher):
+    protect(publisher, "policy", value="login")
+    deploy(publisher, WEB)
+
+    assert NEW in deploy(publisher, WEB, ALIAS)
+
+
+def test_a_preview_environment_without_reservations_is_no_exception(publisher):
+    protect(publisher)
+
+    assert NEW in deploy(publisher, WEB, ALIAS, ephemeral=("prod",), move_after=timedelta())
+
+
+def test_the_name_still_waits_after_the_other_host_is_deleted(publisher):
+    protect(publisher)
+    held = deploy(publisher, WEB, ALIAS)[NEW]
+
+    deploy(publisher, ALIAS, acknowledge=deploy(publisher, ALIAS)[HOST].digest)
+
+    assert deploy(publisher, ALIAS) == {NEW: held}
+    assert says(held.reason, HOST, "sso", "password-secret-ref")
+
+
+def test_a_login_of_its_own_ends_the_wait(publisher):
+    protect(publisher)
+    deploy(publisher, WEB, ALIAS)
+
+    held = deploy(publisher, WEB, ingress("alias", NEW, sso="true"))
+
+    assert (held, publisher.server.reach(NEW)) == ({}, "login")
+
+
+@pytest.mark.parametrize(
+    "new",
+    [ingress("web", NEW, namespace="team"), to_shop("shop"), ingress("alias", NEW, sso="true")],
+    ids=["namespace", "backend", "login"],
+)
+def test_a_host_that_bypasses_nothing_is_published(publisher, new):
+    protect(publisher)
+
+    assert (deploy(publisher, WEB, new), is_published(publisher.server)) == ({}, True)
+
+
+@pytest.mark.parametrize("login", [{"sso": "true"}, {"whitelist_emails": "ann@example.com"}])
+def test_a_login_from_an_annotation_holds_no_second_name(publisher, login):
+    deploy(publisher, ingress("web", HOST, **login))
+
+    assert deploy(publisher, ingress("web", HOST, **login), ALIAS) == {}
+
+
+def test_a_host_that_the_same_run_takes_over_counts(publisher):
+    targets = ("/ web.prod.svc.cluster.local:80",)
+    dashboard.create(publisher.server, "a", {"password": True}, private=False, targets=targets)
+    imported = ingress("web", "a.example.com", sso="false")
+
+    assert NEW in deploy(publisher, imported, ALIAS, take_over=("a.example.com",))
+
+
+def expose(stack, way, key, host, backend):
+    """Apply an Ingress of Traefik, or a route of a Gateway whose `target` is `way`."""
+    namespace, name = key.split("/")
+    stack.site.put("Service", namespace, backend, objects.backend())
+    if way == "controller":
+        target = {"service": {"name": backend, "port": {"number": 80}}}
+        paths = [{"path": "/", "pathType": "Prefix", "backend": target}]
+        stack.exposed(key, spec={"rules": [{"host": host, "http": {"paths": paths}}]})
+        return
+    spec = {
+        "parentRefs": [{"name": "public", "namespace": "edge"}],
+        "hostnames": [host],
+        "rules": [{"backendRefs": [{"name": backend, "port": 80}]}],
+    }
+    stack.site.put("HTTPRoute", namespace, name, {"spec": spec})
+
+
+def add_gateway(stack, target):
+    controller = {"controllerName": "gateway.envoyproxy.io/gatewayclass-controller"}
+    put = stack.site.put
+    put("GatewayClass", "", "envoy", {"spec": controller})
+    put("Gateway", "edge", "public", objects.gateway({}, admits=True, class_name="envoy"))
+    put("Service", "edge", "proxy", objects.backend())
+    entry = {"gateway": "edge/public", "target": target, "status": "ignore"}
+    if target == "gateway":
+        entry["service"] = "edge/proxy:80"
+    stack.settings |= {"sources": ["ingress", "httproute"], "gateways": [entry]}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("way", "old_route"),
+    [
+        ("controller", "stays"),
+        ("controller", "goes"),
+        ("controller", "goes before pic has seen the login"),
+        ("gateway", "stays"),
+        ("gateway", "goes"),
+        ("routes", "stays"),
+    ],
+)
+def test_namespace_and_backend_are_those_of_the_route(way, old_route):
+    with controllers.stack_with_traefik() as stack:
+        if way != "controller":
+            add_gateway(stack, way)
+        expose(stack, way, "blue/stays", "stays.example.com", "web")
+        expose(stack, way, "red/web", controllers.HOST, "web")
+        assert stack.up() == 0
+        dashboard.edit(stack.server, controllers.HOST, "password", value=True)
+        if old_route == "goes":
+            assert stack.up() == 0
+        if old_route != "stays":
+            stack.site.delete("Ingress" if way == "controller" else "HTTPRoute", "red", "web")
+
+        expose(stack, way, "red/alias", NEW, "web")
+        expose(stack, way, "red/shop", "shop.example.com", "shop")
+        expose(stack, way, "blue/web", "blue.example.com", "web")
+
+        assert stack.up() == 8
+        published = [bool(stack.route(f"{name}.example.com")) for name in ("new", "shop", "blue")]
+        assert published == [False, old_route in ("stays", "goes"), True]
+        [digest] = [held["digest"] for held in stack.diff()["held"] if held["host"] == NEW]
+        stack.up(acknowledge=digest)
+        assert stack.route(NEW)[0] == "open"
+        assert NEW not in [held["host"] for held in stack.diff()["held"]]
