@@ -43,7 +43,9 @@ def gate(policy: AccessPolicy) -> Gate:
     members = {ROLES["Admin"], *map(ROLES.get, policy.roles), *policy.users}
     return Gate(
         "login" if has_login else "open",
-        tuple((WORDS[it.action], it.match.upper(), it.value) for it in policy.rules),
+        tuple(
+            (WORDS[it.action], it.match.upper().replace("-", "_"), it.value) for it in policy.rules
+        ),
         frozenset(members if policy.sso else ()),
         frozenset(policy.emails or ()),
         frozenset({*secrets, *(("link", str(it)) for it in range(policy.links))}),
