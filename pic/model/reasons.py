@@ -736,6 +736,13 @@ class Reason(StrEnum):
         "Use the same list everywhere. Or keep one list as it is, and leave only `deny` rules in"
         " the others.",
     )
+    RULES_ONLY_ALLOW = _warning(
+        "RulesOnlyAllow",
+        "The host has no login, and all of its rules are `allow` rules. Pangolin also lets in a"
+        " visitor whom no rule matches, so these rules keep nobody out.",
+        "To refuse all other visitors, end the list with `deny cidr 0.0.0.0/0` and"
+        " `deny cidr ::/0`. If the host should be public, remove the rules.",
+    )
     SCHEME_GUESS = _normal(
         "SchemeGuess",
         "The port of a Service has the number 443 or the name https. No annotation or appProtocol"

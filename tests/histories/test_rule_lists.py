@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from tests.histories import objects
+from tests.histories import dashboard, objects
 from tests.histories.asks import rule
 from tests.histories.doors import OPEN, admitted
 from tests.support.gateway_stack import HOST, printed_digests, stack_with_gateway
@@ -164,6 +164,114 @@ def test_a_denial_that_leaves_the_dashboard_again_is_not_written_back(stack):
     stack.edit("rules", ADMIN)
 
     assert (stack.up().code, stack.live.door.rules) == (0, in_pangolin(ADMIN))
+
+
+# Stricter lists
+
+
+def test_a_route_becomes_office_only_at_once_below_the_denials_of_its_gateway(stack):
+    stack.gateway(rules=text(COUNTRIES))
+    stack.route()
+    stack.up()
+    stack.route(rules=text(OFFICE))
+    assert stack.pic("status").code == 6
+
+    assert (stack.up().code, stack.pic("status").code) == (0, 0)
+    assert (stack.gets_in(ip="10.1.2.3"), stack.gets_in()) == (True, False)
+
+
+@pytest.mark.parametrize("login", ["password", "sso"])
+def test_such_a_list_waits_if_the_office_would_skip_a_login_from_the_dashboard(stack, login):
+    stack.ingress(rules=text(COUNTRIES))
+    stack.up()
+    stack.edit(login, value=True)
+    stack.ingress(rules=text((*COUNTRIES, *OFFICE)))
+
+    assert (stack.up().code, stack.gets_in(ip="10.1.2.3")) == (8, False)
+
+
+def test_a_denial_grows_at_once_and_no_write_opens_the_old_path(stack):
+    stack.ingress(rules="deny path /admin")
+    stack.up()
+    stack.ingress(rules=text(ADMIN))
+    answers = set()
+    stack.server.watch = lambda *_: answers.add(stack.gets_in("/admin"))
+
+    assert (stack.up().code, stack.gets_in("/admin/users"), answers) == (0, False, {False})
+
+
+# Lists that keep no strangers out
+
+
+@pytest.mark.parametrize("wider", [None, ("pass country NL", *ONLY)])
+def test_a_list_of_countries_neither_ends_nor_grows_without_an_approval(stack, wider):
+    stack.route(rules=text(ONLY))
+    stack.up()
+    stack.route(rules=text(wider))
+
+    assert (stack.up().code, stack.gets_in(country="NL")) == (8, False)
+
+
+def test_a_list_of_countries_does_not_make_up_for_a_lost_login_at_the_gateway(stack):
+    stack.route(rules=text(ONLY))
+    stack.policy(basicAuth={"users": {"name": "users"}})
+    stack.up()
+    assert stack.gets_in(country="DE")
+    stack.site.delete("SecurityPolicy", "red", "a")
+
+    assert stack.up().warnings(HOST, "ProxyLoginLost")
+    assert stack.pic("status").code == 6
+
+
+@pytest.mark.parametrize(
+    ("before", "namespace", "digest"),
+    [
+        ({"sso": "true"}, "red", "4ff640cd8715d2f0"),
+        ({"visibility": "private"}, "red", "c92feb176691f5f4"),
+        ({"rules": text(ONLY)}, "blue", "65ae4294be259579"),
+    ],
+)
+def test_a_list_of_countries_keeps_the_digests_of_0_5(stack, before, namespace, digest):
+    stack.ingress(**before)
+    stack.up()
+    stack.ingress(namespace, rules=text(ONLY))
+
+    run = stack.up()
+
+    assert digest in printed_digests(run)
+    assert "rules-only" not in run.out + run.err
+
+
+def test_a_take_over_waits_if_a_country_would_reach_more_paths(stack):
+    hook = "/hook web.red.svc.cluster.local:80"
+    dashboard.create(stack.server, "a", {"rules": ONLY}, private=False, targets=[hook])
+    stack.ingress(rules=text(ONLY))
+    stack.settings["takeOver"] = [HOST]
+
+    assert [change["stays"] for change in stack.held()] == ["backends"]
+
+
+@pytest.mark.parametrize("author", ["route", "dashboard"])
+def test_a_list_that_only_allows_gets_a_warning_until_the_host_has_a_login(stack, author):
+    stack.route(rules=OFFICE[0] if author == "route" else None)
+    run = stack.up()
+    if author == "dashboard":
+        stack.edit("rules", OFFICE[:1])
+        run = stack.up(full=True)
+
+    assert run.code == 0
+    assert says(run.warnings(HOST, "RulesOnlyAllow")[0], "keep nobody out", *DENY_ALL)
+    stack.edit("password", value=True)
+    assert not stack.up().warnings(HOST, "RulesOnlyAllow")
+
+
+def test_the_denials_that_the_warning_names_end_it(stack):
+    stack.ingress(rules=OFFICE[0])
+    stack.up()
+    stack.ingress(rules=text(OFFICE))
+
+    assert not stack.up().warnings(HOST, "RulesOnlyAllow")
+    assert not stack.gets_in()
 
 
 # The property

@@ -271,6 +271,7 @@ def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
         Reason.STACK_REBUILT,
         Reason.STALE_ADDRESS,
         Reason.PATH_RULE_EVADABLE,
+        Reason.RULES_ONLY_ALLOW,
         Reason.INVISIBLE_CHARACTER,
     )
 

@@ -53,6 +53,7 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     """
     skipped_login_notices = list(_skipped_login_notices(plan.resources, desired))
     notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped_login_notices)
+    notices.put(*_warn_of_allow_only_lists(plan.resources, desired))
     hosts_with_skipped_login = {it.host for it in skipped_login_notices}
     # pic's own rules get no warning, but may let everyone past the login too.
     held_hosts = {it.host for it in plan.held}
@@ -83,6 +84,29 @@ def _evadable_rule_notices(resources: Sequence[Resource], desired: Desired) -> I
                 " below it"
             )
             yield Notice(Reason.PATH_RULE_EVADABLE, _source(it, desired), message, it.host)
+
+
+def _warn_of_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+    """Yield a warning for each host without a login whose rules only allow.
+
+    In nginx, such a list refuses all other visitors. In Pangolin, it has no effect.
+    """
+    for resource in resources:
+        if not (resource.spec.access.rules or resource.unmanaged.rules):
+            continue
+        policy = resource.policy
+        # The plan does not know whether a shared policy has SSO.
+        if policy.has_login or policy.shared or policy.label != AccessLevel.PUBLIC:
+            continue
+        if {rule.action for rule in policy.rules} == {ALLOW}:
+            place = "" if resource.spec.access.rules else " in Pangolin's dashboard"
+            message = (
+                f"the rules of {resource.host} keep nobody out, because they only allow and the"
+                " host has no login. To refuse all other visitors, add the rules"
+                f" deny cidr 0.0.0.0/0 and deny cidr ::/0 below them{place}"
+            )
+            source = _source(resource, desired)
+            yield Notice(Reason.RULES_ONLY_ALLOW, source, message, resource.host)
 
 
 def _skipped_login_notices(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
