@@ -150,6 +150,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         secondNameOf=entry.second_name_of,
         formerUid=entry.former_uid,
         access=access.as_stored(entry.access),
+        formerMembers=access.as_stored(entry.former_members),
         roleIds=list(entry.role_ids),
         unmanaged=unmanaged.as_json(entry.unmanaged),
         withheld=entry.withheld,

@@ -134,6 +134,8 @@ class HostEntry(HostOrPort):
         tenants: The namespaces that own it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
         role_ids: The id of each role in `access`, since names can change; empty if unknown.
+        former_members: The lists of roles and users as pic deployed them, if one of their names
+            has since vanished from Pangolin. They show whether an annotation is unchanged.
         unmanaged: The protection that others had set when pic last read the host. It also has a
             login or rules of theirs that a hold has copied into `sso` or `access`.
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
@@ -172,6 +174,7 @@ class HostEntry(HostOrPort):
     tenants: tuple[str, ...] = ()
     moved_from: str = ""
     role_ids: tuple[int, ...] = ()
+    former_members: Access = NO_ACCESS
     unmanaged: AccessPolicy = OPEN
     withheld: bool = False
     second_name_of: str = ""

@@ -295,6 +295,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         shared=_words(value, "shared"),
         moved_from=text(value.get("movedFrom")),
         role_ids=tuple(integer(it) or 0 for it in list_field(value, "roleIds")),
+        former_members=access.from_json(map_field(value, "formerMembers")),
         unmanaged=unmanaged.from_json(map_field(value, "unmanaged")),
         withheld=value.get("withheld") is True,
         login_by_default=value.get("loginByDefault") is True,

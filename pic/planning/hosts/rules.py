@@ -151,6 +151,16 @@ class HostRules(ABC):
         del access, host
         return None
 
+    def drop_unknown_members(
+        self, access: Access, deployed: Access, host: str
+    ) -> tuple[Access, list[Problem]]:
+        """Return a live host's access without the unknown names of edited lists, and why.
+
+        `deployed` has the roles and users as pic last set them. By default no name is unknown.
+        """
+        del deployed, host
+        return access, []
+
     def known(self, access: Access) -> Access:
         """Return `access` without the roles, users, rules or identity provider that pic cannot set.
 

@@ -17,6 +17,7 @@ writes the register before the hosts, so the record of writes names the hosts wh
 confirmed.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from datetime import datetime, timedelta
@@ -554,7 +555,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     return Memory(
         ownership=ownership,
         limits=Limits(settings),
-        register=_with_role_names(complete, snapshot),
+        register=_with_role_names(_with_former_members(complete, snapshot), snapshot),
         stored=register,
         strict=strict and bool(ownership.stack),
         hosts=host_by_object,
@@ -716,6 +717,31 @@ def _with_public_hosts_corrected(
             sso = bool(live.spec.http.sso)
             access = live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
+    return replace(register, hosts=hosts)
+
+
+def _with_former_members(register: Register, snapshot: Snapshot) -> Register:
+    """Return a register that notes each list of roles or users of which a name has vanished.
+
+    The entry of a kept host follows the live names. Without this note, the next run would take a
+    role that was renamed in Pangolin for one that was replaced in the annotation.
+    """
+    members = snapshot.published.members if snapshot.published else None
+    if members is None:
+        return register
+    counts_by_part = {
+        "roles": Counter(role.name for role in members.roles),
+        "users": Counter(user.email.lower() or user.username for user in members.users),
+    }
+    hosts = dict(register.hosts)
+    for part, counts in counts_by_part.items():
+        if part in members.unread:
+            continue
+        for host, entry in hosts.items():
+            deployed = getattr(entry.access, part)
+            if deployed and any(counts[name] != 1 for name in deployed):
+                former = entry.former_members.filled_from(Access(**{part: deployed}))
+                hosts[host] = replace(entry, former_members=former)
     return replace(register, hosts=hosts)
 
 

@@ -17,6 +17,7 @@ from operator import attrgetter
 
 from pic.core.frozen import frozen
 from pic.model import serialise, unmanaged
+from pic.model.access import NO_ACCESS
 from pic.model.names import GATEWAY
 from pic.model.plan import LiveResource, Plan, Record, Resource, record_id
 from pic.model.policy import OPEN, AccessPolicy, declared
@@ -42,6 +43,7 @@ _UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # pic only observes these fields. Their change does not raise the serial, so digests stay valid.
 _UNVERSIONED = (
     "role_ids",
+    "former_members",
     "unmanaged",
     "second_name_of",
     "former_uid",
@@ -234,6 +236,7 @@ class RegisterBuilder:
             # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._role_ids(host, spec.access.roles or ()),
+            former_members=old.former_members if old else NO_ACCESS,
             unmanaged=set_by_others,
             former_uid=_former_uid(resource, registered, lives),
             shared=resource.shared,

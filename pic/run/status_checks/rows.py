@@ -9,7 +9,7 @@ from pic.core.remedies import Deploy
 from pic.model import field_paths
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
-from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.problems import HostProblem, Link, ReadyState, remark
 from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends
@@ -35,6 +35,7 @@ def checked_report(
             row = row.having(*backends.problems(host), *kept.problems(host))
             row = row.having(*outages.problems(host, backends.virtual_host(host), snapshot))
             row = row.having(*_lost_tunnel(host, snapshot), *_differences(host, row))
+            row = row.having(*_report_unknown_members(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():
         if why := context.changes.failed.get(row.host):
@@ -67,6 +68,16 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
     elif any(field_paths.is_access(path) for path in host.differing) and not row.risks:
         message = "its access or its settings differ from its annotations"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).cured_by(host.repair)
+
+
+def _report_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
+    """Yield a remark for each list of roles or users that pic deploys without an unknown name."""
+    if host.planned is None or host.planned.held or host.live.port:
+        return
+    # Any other invalid value is about a whole source, or keeps the host as it is.
+    notices = host.notices_with(Reason.INVALID_ANNOTATION)
+    for stop in dict.fromkeys(notice.stop for notice in notices if notice.host):
+        yield replace(remark(stop.message), repeats=stop)
 
 
 def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:

@@ -6,6 +6,7 @@ does not know its name.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import Any
 
 from pic.model.access import Access
 from pic.model.notices import Problem, Reason
@@ -35,6 +36,52 @@ def problem(access: Access, published: Published | None, host: str) -> Problem |
             return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
     text = next(_problems(access, published.members, published.org), None)
     return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
+
+
+def drop_unknown(
+    access: Access, deployed: Access, published: Published | None, host: str
+) -> tuple[Access, list[Problem]]:
+    """Return the access without the unknown roles and users, and a problem for each such list.
+
+    A list keeps its unknown names if pic could not list the members, or if it is still the one in
+    `deployed`, as after the renaming of a role. `problem` then reports it, and the live list stays.
+    """
+    if published is None or published.members is None:
+        return access, []
+    members = published.members
+    problems = []
+    for part, find_id in (("roles", role_id), ("users", user_id)):
+        names = getattr(access, part) or ()
+        unknown = tuple(name for name in names if find_id(members, name) is None)
+        if not unknown or part in members.unread:
+            continue
+        known = tuple(name for name in names if name not in unknown)
+        meant = set(unknown) if part == "roles" else _guess_users(unknown, members)
+        if _is_unchanged(set(getattr(deployed, part) or ()), set(known), meant):
+            continue
+        why = next(_problems(_with_list(Access(), part, unknown), members, published.org))
+        message = f"{why}. pic applies the list without {', '.join(unknown[:_MOST_NAMES])}"
+        if len(unknown) > _MOST_NAMES:
+            message += f" and {len(unknown) - _MOST_NAMES} more"
+        problems.append(Problem(Reason.INVALID_ANNOTATION, message, host))
+        access = _with_list(access, part, known)
+    return access, problems
+
+
+def _is_unchanged(deployed: set[str], known: set[str], unknown: set[str]) -> bool:
+    """Say whether a list differs from the deployed one only because Pangolin has lost a name."""
+    return known < deployed and deployed - known <= unknown
+
+
+def _guess_users(unknown: Sequence[str], members: Members) -> set[str]:
+    """Return the spellings in which pic may have deployed users whose names it cannot resolve."""
+    namesakes = (user.email.lower() for user in members.users if user.username in unknown)
+    return {*unknown, *map(str.lower, unknown), *namesakes}
+
+
+def _with_list(access: Access, part: str, names: tuple[str, ...]) -> Access:
+    lists: dict[str, Any] = {part: names}
+    return replace(access, **lists)
 
 
 def _problems(access: Access, members: Members, org: str) -> Iterator[str]:

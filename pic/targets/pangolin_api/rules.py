@@ -246,6 +246,12 @@ class ApiRules(HostRules):
         problem = members.problem(access, self._published, host)
         return problem or members.provider_problem(access, self._published, host)
 
+    def drop_unknown_members(
+        self, access: Access, deployed: Access, host: str
+    ) -> tuple[Access, list[Problem]]:
+        """Return a live host's access without the unknown names of edited lists, and why."""
+        return members.drop_unknown(access, deployed, self._published, host)
+
     def canonical(self, access: Access) -> Access:
         """Return the access with each user spelt as pic reads it back from Pangolin."""
         return members.canonical(access, self._published)

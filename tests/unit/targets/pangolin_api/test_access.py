@@ -303,7 +303,7 @@ def test_what_pic_did_not_set_stays(publisher: Publisher) -> None:
     assert kept == ("by.hand.example", True, ["DROP IP 10.0.0.1"])
 
 
-def test_a_role_that_does_not_exist_publishes_nothing_and_changes_nothing(
+def test_a_role_that_does_not_exist_publishes_nothing_and_keeps_no_removed_role(
     publisher: Publisher,
 ) -> None:
     asks(publisher, sso_roles="Devs, Nobody")
@@ -315,7 +315,7 @@ def test_a_role_that_does_not_exist_publishes_nothing_and_changes_nothing(
     asks(publisher, sso_roles="Nobody")
     publisher.deploy()
 
-    assert on_the_server(publisher)["roles"] == ["Devs"]
+    assert on_the_server(publisher)["roles"] == []
     for situation in (refused, publisher.situation()):
         assert [it.reason for it in situation.plan.notices] == [Reason.INVALID_ANNOTATION]
 

@@ -41,7 +41,7 @@ def on_the_server(publisher: Publisher) -> dict[str, Any]:
     "options",
     [
         {**FULL, "rules": "- alow country AQ"},
-        {**FULL, "sso_roles": "Nobody", "rules": "- deny country AQ"},
+        {**FULL, "sso_provider": "Nobody", "rules": "- deny country AQ"},
         {"rules": "- alow country AQ"},
         {**FULL, "tunnel_name": "nowhere"},
     ],
