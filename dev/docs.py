@@ -29,7 +29,7 @@ _PAGE_WIDTH = 140
 _ANNOTATIONS = {
     "hosts": "enabled tunnel-name domain-name subdomain",
     "access": "sso sso-roles sso-users sso-provider whitelist-emails password-secret-ref"
-    " pincode-secret-ref basic-auth-secret-ref rules visibility block-access",
+    " pincode-secret-ref basic-auth-secret-ref require-login rules visibility block-access",
     "backends": "path-regex rewrite-path rewrite-type backend-scheme "
     + " ".join(option.annotation for option in OPTIONS if option is not SSO_PROVIDER),
     "health": "health-check-path health-check-interval health-check-port health-check-mode"

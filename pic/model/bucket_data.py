@@ -138,6 +138,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         tunnel=entry.tunnel,
         login=entry.sso,
         loginByDefault=entry.login_by_default,
+        requiresLogin=entry.requires_login,
         block=entry.block_access,
         form=entry.spec_hash,
         tenants=" ".join(entry.tenants),

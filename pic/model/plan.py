@@ -627,6 +627,7 @@ class Resource(HostOrPort):
         leaves: It is only imported so that the engine can delete it, and must get no other write.
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
         losses: What its update deletes of the dashboard's settings, where no field shows that.
+        requires_login: Whether a source has the annotation `require-login`.
     """
 
     host: str
@@ -645,6 +646,7 @@ class Resource(HostOrPort):
     keeps_rename: bool = False
     proxy: ProxyEntry | None = None
     losses: tuple[str, ...] = field(default=(), compare=False)
+    requires_login: bool = False
 
     @property
     def policy(self) -> AccessPolicy:

@@ -102,6 +102,8 @@ class AccessPolicy:
         unlistable: Those of the unknown parts that the API key may not list.
         was_read_without_login: Whether Pangolin has shown that the live host has no login. Neither
             annotations nor the register can rule out a login from the dashboard.
+        unseen_login: Whether it counts as having a login that pic has not seen, because of the
+            annotation `require-login`.
     """
 
     enabled: bool = True
@@ -124,6 +126,7 @@ class AccessPolicy:
     remembered: frozenset[Part] = frozenset()
     unlistable: frozenset[Part] = field(default=frozenset(), compare=False)
     was_read_without_login: bool = field(default=False, compare=False)
+    unseen_login: bool = False
 
     @property
     def locks(self) -> dict[Part, str]:
@@ -139,6 +142,7 @@ class AccessPolicy:
             or self.password is not None
             or self.pincode is not None
             or self.basic_auth is not None
+            or self.unseen_login
         )
 
     @property
@@ -156,10 +160,12 @@ class AccessPolicy:
 
     @property
     def label(self) -> str:
-        """The level as reports show it: unknown if rules that pic could not read may decide."""
+        """The level as reports show it: unknown if something that pic has not read may decide."""
         level = self.level
         if level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.unread(Part.BLOCKED):
             return level.value  # The host is surely closed, so its rules do not matter.
+        if self.unseen_login and level is not AccessLevel.PUBLIC:
+            return UNKNOWN
         return UNKNOWN if self.unread(Part.RULES) else level.value
 
     def unread(self, part: Part) -> str:
@@ -220,6 +226,7 @@ class AccessPolicy:
 
 
 OPEN = AccessPolicy()
+UNSEEN_LOGIN = AccessPolicy(unseen_login=True)
 _NO_PARTS: frozenset[Part] = frozenset()
 
 

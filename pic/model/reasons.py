@@ -430,6 +430,13 @@ class Reason(StrEnum):
         "Delete the rule in Pangolin's dashboard. To keep a rule for one path or range, add it to"
         " the annotation pangolin.ingress.k8s.io/rules.",
     )
+    LOGIN_UNSEEN = _normal(
+        "LoginUnseen",
+        "The host has the annotation `require-login`, and no annotation gives it a login. pic has"
+        " not read Pangolin, so it cannot see whether the host has a login from the dashboard.",
+        "Nothing, if the host exists and has such a login. A new or renamed host has none, so add"
+        " `sso` or `password-secret-ref`.",
+    )
     MISSPELT_OBJECT = _warning(
         "MisspeltObject",
         "An object in the manifest files looks like a misspelt Ingress, Service or other kind"
@@ -591,11 +598,19 @@ class Reason(StrEnum):
         "Restore the filter, or add a login in Pangolin. If the route should be public, approve"
         " the digest in the message.",
     )
+    PROTECTION_MISSING = _warning(
+        "ProtectionMissing",
+        "The host would be public, although its Ingress asks for protection. For example, the"
+        " Secret of its password is missing, or it has `require-login` and no login. pic blocks an"
+        " existing host, and does not expose a new one.",
+        "Correct what this message or another warning about the host names. The block then ends"
+        " by itself.",
+    )
     PROTECTION_UNSUPPORTED = _warning(
         "ProtectionUnsupported",
         "The Ingress asks for a protection that pic cannot set. For example, a Pangolin operator"
         " does not support sso-roles, and a TCP port cannot have a login. If the host is already"
-        " public, it stays open until pic can set the protection.",
+        " public, pic blocks it until it can set the protection.",
         "Do what the message says. pic does not expose a new host without its protection.",
         Fate.HELD,
     )
@@ -765,7 +780,7 @@ class Reason(StrEnum):
         " another name, such as with kustomize's hash at the end. That report still assumes that"
         " the Secret is usable.",
         "Correct what the message names. Until then a new host is not exposed, and an existing"
-        " host keeps its current login. An existing host without a login stays open.",
+        " host keeps its current login. A host that would be public is blocked.",
         Fate.HELD,
     )
     SETTING_CHANGED = _normal(
@@ -882,7 +897,7 @@ class Reason(StrEnum):
         " know it. The notice also appears if one of pic's annotations lacks its prefix, or is"
         " written as a label. If the name suggests a protection, such as `sso-roles` without its"
         " prefix, pic exposes no new host of the Ingress as public. A host that is already public"
-        " may stay public, and a second warning then names it. A host with a login keeps it.",
+        " is blocked, or gets a login. A host with a login keeps it.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
     UNKNOWN_FILTER = _warning(

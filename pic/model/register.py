@@ -138,10 +138,10 @@ class HostEntry(HostOrPort):
             has since vanished from Pangolin. They show whether an annotation is unchanged.
         unmanaged: The protection that others had set when pic last read the host. It also has a
             login or rules of theirs that a hold has copied into `sso` or `access`.
-        withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
-            cannot write this protection.
         second_name_of: The host whose login from the dashboard this unpublished host would bypass.
             `unmanaged` has that login.
+        withheld: Whether pic keeps the host blocked or unpublished for now, since it cannot write
+            this protection, or the one that the sources ask for.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
         shared: The routes and filters at its proxy that a user has approved, each as a short text
             such as `apps/shop@hash`.
@@ -154,8 +154,9 @@ class HostEntry(HostOrPort):
             annotation `sso`. Only the words of a hold depend on it.
         closed: When pic blocked the host in place of deleting it; empty if it has not. The entry
             is then as it was before, and `gone_by` says who would have removed the host.
-        reopened: Whether its last write was to lift that block. It matters only as long as that
-            write is unconfirmed.
+        reopened: Whether its last write was to lift the block of a closed or withheld host. It
+            matters only as long as that write is unconfirmed.
+        requires_login: Whether it was deployed with the annotation `require-login`.
     """
 
     host: str
@@ -187,6 +188,7 @@ class HostEntry(HostOrPort):
     login_by_default: bool = False
     closed: str = ""
     reopened: bool = False
+    requires_login: bool = False
 
     @property
     def has_left(self) -> bool:
@@ -201,6 +203,10 @@ class HostEntry(HostOrPort):
     def is_blocked_by_guard(self) -> bool:
         """Whether pic itself blocks the host during a hold. `block_access` omits that block."""
         return self.withheld or bool(self.closed)
+
+    def has_temporary_block(self, *, is_confirmed: bool) -> bool:
+        """Say whether a live block is the guard's, also if the last write has failed to lift it."""
+        return self.is_blocked_by_guard or (self.reopened and not is_confirmed)
 
     @property
     def own_rules(self) -> tuple[AccessRule, ...] | None:

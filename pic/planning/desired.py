@@ -53,11 +53,24 @@ class RequestedAccess(NamedTuple):
         obstacles: Why pic cannot set some of that protection, or cannot tell what is meant.
         rule_conflict: Why the host is closed, if the lists of its sources would together refuse
             everyone. `policy` then has the rules that pic has set before.
+        is_complete: Whether pic has read all of its sources and their Gateways.
     """
 
     policy: AccessPolicy
     obstacles: tuple[Stop, ...] = ()
     rule_conflict: Stop | None = None
+    is_complete: bool = True
+
+
+class ProtectionRequest(NamedTuple):
+    """A source that asks to keep strangers out of a host.
+
+    Attributes:
+        cause: The words after "because", in case pic has to block or refuse the host.
+    """
+
+    source: Ref
+    cause: str
 
 
 @frozen
@@ -86,8 +99,7 @@ class Desired:
         removal_reasons: Why live objects of this stack are not desired, by namespace and name, and
             DNS records, by host and family.
         widening_reasons: Which sources no longer ask for the login or the block of a host, by host.
-        unclear_protection: The source with a key that may ask for protection and that pic does
-            not apply, and the words for that key, by host.
+        protection_requests: The hosts that must not be public, each with a source that says so.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -114,7 +126,7 @@ class Desired:
     requested_access: Mapping[Key, RequestedAccess] = field(default_factory=dict)
     removal_reasons: Mapping[Key, Cause] = field(default_factory=dict)
     widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
-    unclear_protection: Mapping[str, tuple[Ref, str]] = field(default_factory=dict)
+    protection_requests: Mapping[str, ProtectionRequest] = field(default_factory=dict)
 
     def __or__(self, other: "Desired") -> "Desired":
         """Return the desired state of two targets together.

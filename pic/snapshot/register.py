@@ -306,6 +306,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         last_move=_last_move(map_field(value, "lastMove")),
         held=_words(value, "held"),
         closed=text(value.get("closed")),
+        requires_login=value.get("requiresLogin") is True,
         reopened=value.get("reopened") is True,
     )
 

@@ -180,7 +180,7 @@ class Shown:
             ),
             text.sources(self.sources, view),
             text.render_held(self.held),
-            down and f"A hold takes or keeps these hosts down: {down}",
+            down and f"pic takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
             "; ".join(filter(None, counts)),
         )

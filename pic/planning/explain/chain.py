@@ -290,8 +290,8 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if not live.knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
         return
-    # A block for a bypassed allow list is explained by its own notice.
-    if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:
+    has_own_notice = Reason.ALLOW_LIST_BYPASSED in reasons or Reason.PROTECTION_MISSING in reasons
+    if not live.policy.blocked or has_own_notice:
         return
     entry = explained.entry
     message = "the host is blocked"

@@ -30,7 +30,7 @@ from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.keys import SECRET_REFS
+from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
 
@@ -599,7 +599,7 @@ def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> I
     The value is shown as written, on one line and shortened. For a password, a PIN or a basic
     login, only the Secret is named.
     """
-    for name in annotations.ACCESS_AS_CODE:
+    for name in (REQUIRE_LOGIN, *annotations.ACCESS_AS_CODE):
         key = f"{annotations.PREFIX}{name}"
         for claim in claims:
             ingress = claim.ingress

@@ -49,7 +49,7 @@ def add(
         planned: The resources of `desired`, by host.
         desired: The desired state. It also lists the hosts that planning refused to each source.
     """
-    protectors = _Protectors(request, desired)
+    protectors = Protectors(request, desired)
     for kept in [it for it in builder.resources.values() if it.held and not it.port]:
         host = hosts.live(kept.host)
         if host is None or host.live is None or host.id in builder.withheld:
@@ -130,7 +130,7 @@ def _requested_protection(
     return requested
 
 
-class _Protectors:
+class Protectors:
     """Finds the sources and Gateways that may add protection to a live host.
 
     Attributes:

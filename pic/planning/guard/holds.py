@@ -283,7 +283,11 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     if resource.namespace == kept.namespace:
         # A live resource in Pangolin has no owners, and the register would forget its source.
         kept = replace(
-            kept, owners=resource.owners, labels=resource.labels, tenants=resource.tenants
+            kept,
+            owners=resource.owners,
+            labels=resource.labels,
+            tenants=resource.tenants,
+            requires_login=resource.requires_login,
         )
     spec = kept.spec
     if is_private == bool(spec.access.private):

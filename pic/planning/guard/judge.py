@@ -31,7 +31,6 @@ from pic.planning.guard import (
     deletions,
     hold_marks,
     joint_changes,
-    kept_rules,
     refused_run,
     removals,
     widened_hosts,
@@ -48,6 +47,7 @@ from pic.planning.guard.subjects import (
     RecordSubjects,
     ids_of,
 )
+from pic.planning.guard.temporary_blocks import TemporaryBlocks
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
@@ -263,7 +263,7 @@ class _Guard:
             refused_run.restrict(builder, request, hosts, self._desired)
         added_protection.add(builder, request, hosts, self._requested, self._desired)
         builder.block_unfinished_moves(hosts, notices)
-        kept_rules.block_unsafe(builder, hosts, self._desired, ids_of(decision.held), notices)
+        TemporaryBlocks(builder, request, self._desired, decision.held, notices).add_blocks(hosts)
         if self._shared_host_guard:
             # This records the approved routes of each host behind a proxy, and blocks hosts if
             # needed.
@@ -503,10 +503,13 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
     # The held deletion of a closed host has its `meanwhile` already.
     if change.closes:
         return change
-    if name in builder.withheld and change.verdict is not Verdict.SHARED:
+    withheld = builder.withheld.get(name)
+    if withheld and withheld.why and change.verdict is not Verdict.SHARED:
         fate = "blocked" if name in builder.resources else "not published"
-        note = f"{builder.withheld[name].why}, so the host is {fate} until you approve"
+        note = f"{withheld.why}, so the host is {fate} until you approve"
         change = replace(change, reason=f"{change.reason}. {note}", is_withheld=True)
+    elif withheld and not withheld.why and name in builder.resources:
+        change = replace(change, meanwhile="stays blocked")
     is_declared = name in builder.resources or name in builder.records
     if is_declared or not change.is_given_up:
         return change

@@ -220,5 +220,6 @@ def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
         tenants=old.tenants,
         unmanaged=old.unmanaged,
         proxy=old.proxy,
+        requires_login=old.requires_login,
         second_name_of=old.second_name_of,
     )

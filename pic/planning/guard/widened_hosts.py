@@ -21,16 +21,24 @@ from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
-from pic.model.policy import LOGINS, MEMBERS, SECRETS, AccessLevel, AccessPolicy, Part
+from pic.model.policy import (
+    LOGINS,
+    MEMBERS,
+    SECRETS,
+    AccessLevel,
+    AccessPolicy,
+    Part,
+)
 from pic.model.widening import BLOCK, LOGIN, Widening, needing_approval, restrict
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import effective_access, protections
+from pic.planning.hosts.protection_requests import is_open
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
-from pic.planning.sources.keys import SECRET_REFS
+from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
 from pic.planning.sources.selection import controller_of
 
 # What a host keeps while the widening of a part is held. Digests contain these words: keep them.
@@ -74,6 +82,9 @@ def changes(
         wanted = effective_access.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
+        # A host that was deployed with `require-login` counts as having had a login.
+        if host.entry.requires_login and not (resource.requires_login or resource.held):
+            before = replace(before, unseen_login=not wanted.has_login)
         if needing_approval(before, wanted):
             # A move's approval covers the login and the block, and an older CRD cannot keep them.
             guards_login_and_block = name not in moving and request.snapshot.schema.protection
@@ -193,6 +204,12 @@ class _WidenedHost:
     ingresses: Mapping[Key, Ingress]
     guards_login_and_block: bool
 
+    @property
+    def _lacks_required_login(self) -> bool:
+        """Whether an approval would end in a block, and not in a public host."""
+        would_login_protect = not is_open(replace(self.wanted, sso=True))
+        return self.resource.requires_login and is_open(self.wanted) and would_login_protect
+
     def changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield the changes to hold, given the access that the host has before the run.
 
@@ -215,7 +232,8 @@ class _WidenedHost:
         example = f", such as its {unmanaged_locks[0]}" if unmanaged_locks else ""
         note = _UNMANAGED_NOTE.format(example)
         other_host = "" if self.host.current else self.host.entry.second_name_of
-        for change in self._changes(restrict(before, self.wanted)):
+        stricter = replace(restrict(before, self.wanted), unseen_login=before.unseen_login)
+        for change in self._changes(stricter):
             reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
             if other_host:
                 reason = _explain_second_name(change, other_host)
@@ -225,7 +243,7 @@ class _WidenedHost:
                 reason=reason,
                 older_difference=older,
                 ignores_limit=loses_unmanaged or is_taken_over or bool(other_host),
-                opens=opens,
+                opens=opens and not self._lacks_required_login,
             )
 
     def _loses_unmanaged(self, before: AccessPolicy) -> bool:
@@ -291,18 +309,22 @@ class _WidenedHost:
             reason = change_reasons.of_login(reason, host.entry, host.live)
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
-        if lost == [LOGIN] and change_reasons.SSO not in lost_annotations:
+        if lost == [LOGIN] and locks and change_reasons.SSO not in lost_annotations:
             meanwhile = f"keeps its {' and '.join(LOCKS[it] for it in locks)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
             # A held host is planned in its live form, so its Ingress may still ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
-        difference = what, protections.shown(self.wanted)
+        after = self.wanted
+        if self._lacks_required_login:
+            reason += f". Without a login, {annotations.PREFIX}{REQUIRE_LOGIN} blocks the host"
+            after = replace(after, blocked=True)
+        difference = what, protections.shown(after)
         difference_0_2 = what, protections.token(self.resource.spec.policy)
         return GuardedChange(
             verdict=Verdict.WEAKENED,
             subject=host,
             difference=difference,
-            hashed_difference=(what, protections.hashed(self.wanted)),
+            hashed_difference=(what, protections.hashed(after)),
             reason=reason,
             difference_0_2=difference_0_2,
             parts=parts,
@@ -319,7 +341,10 @@ class _WidenedHost:
         if LOGIN in lost:
             locks = entry.access.locks
             keys += [SECRET_REFS[it] for it in locks]
-            if entry.sso or not locks:
+            drops_requirement = entry.requires_login and not self.resource.requires_login
+            if drops_requirement:
+                keys.append(REQUIRE_LOGIN)
+            if entry.sso or not (locks or drops_requirement):
                 keys.append(change_reasons.SSO)
         return keys
 

@@ -78,6 +78,11 @@ def has_other_login(options: IngressOptions) -> bool:
     return bool(options.access.emails) or names_lock(options)
 
 
+def asks_for_login(options: IngressOptions) -> bool:
+    """Say whether a source names any login method, or requires one from elsewhere."""
+    return options.sso or options.require_login or has_other_login(options)
+
+
 def has_sso(options: Sequence[IngressOptions]) -> bool:
     """Say whether a host gets the login `sso`, given the options of each of its sources.
 
@@ -154,7 +159,7 @@ def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tup
     If a source has a login, and no rules or only denials, each `allow`, which skips the login,
     becomes `pass`, which asks for it. Otherwise the rules are unchanged.
     """
-    with_login = (it.options for it in claims if it.options.sso or has_other_login(it.options))
+    with_login = (claim.options for claim in claims if asks_for_login(claim.options))
     if not any(has_only_denials(it.access.rules or ()) for it in with_login):
         return rules
     # An `allow` may be an exception from a `deny` below it, so it cannot just go.

@@ -19,7 +19,7 @@ from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
-from pic.planning.desired import RefusedClaim, RequestedAccess
+from pic.planning.desired import ProtectionRequest, RefusedClaim, RequestedAccess
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
@@ -283,6 +283,7 @@ class MergedHost:
         obstacles: Why the host is held or has no resource. The first one is the decisive one.
         requested: The protection that the claims ask for; None if the host is not live.
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
+        protection_request: Who asks to keep strangers out; None if the host may be public.
     """
 
     claimed: ClaimedHost
@@ -290,6 +291,7 @@ class MergedHost:
     obstacles: Sequence[Problem] = ()
     requested: RequestedAccess | None = None
     is_behind_proxy: bool = False
+    protection_request: ProtectionRequest | None = None
 
     def stopped_by(self, problem: Problem, resource: Resource | None) -> "MergedHost":
         """Return the host with one more obstacle, and with the resource that it gets instead."""

@@ -20,6 +20,9 @@ def found(live: LiveResource) -> AccessPolicy:
     other disabled host is returned as enabled.
     """
     policy = live.policy
+    if policy.unseen_login:
+        # An offline review assumes this login only while a source requires one.
+        policy = replace(policy, unseen_login=False)
     if policy.shared:
         # The login and rules come from a policy that several resources share in Pangolin. pic
         # writes nothing but a block to such a host, so it compares only what it has declared.
@@ -58,7 +61,10 @@ def is_replaced(resource: Resource, live: LiveResource) -> bool:
 
 def after(resource: Resource, live: LiveResource | None) -> AccessPolicy:
     """Return the policy once a resource is written: what pic declares, and what it leaves alone."""
-    return resource.spec.policy.filled_from(surviving(resource, live))
+    policy = resource.spec.policy.filled_from(surviving(resource, live))
+    if resource.unmanaged.unseen_login:
+        return replace(policy, unseen_login=True)
+    return policy
 
 
 def approved(
@@ -83,8 +89,7 @@ def approved(
     # in place of another one.
     live_specs = [live.spec.policy for live in objects]
     is_stand_in = entry.withheld and entry.policy.has_login
-    # The block of a closed host is temporary too, also if a run has failed to lift it.
-    is_guards_block = entry.is_blocked_by_guard or (entry.reopened and not is_confirmed)
+    is_guards_block = entry.has_temporary_block(is_confirmed=is_confirmed)
     widest = replace(
         set_by_pic.filled_from(in_force),
         enabled=in_force.enabled,

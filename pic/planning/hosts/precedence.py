@@ -87,7 +87,8 @@ def _offer(
     before = effective_access.approved(entry, [live] if live else [])
     access = access_merge.merged(usable)
     options = [it.options for it in usable]
-    by_default = settings.default_login and not entry.port and not any(it.no_sso for it in options)
+    declines_default = any(asked.no_sso or asked.require_login for asked in options)
+    by_default = settings.default_login and not entry.port and not declines_default
     # Which login methods the claims share is decided later, so `sso` stands for any of them.
     has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
     sso = by_default or has_login or access.emails is not None

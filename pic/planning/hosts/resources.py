@@ -10,7 +10,6 @@ from dataclasses import fields, replace
 from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, RefusedClaim, by_source
-from pic.planning.hosts import unclear_protection
 from pic.planning.hosts.claiming import optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
@@ -44,6 +43,7 @@ def desired(
         notices,
         snapshot.now,
         crd_name(on_cluster=bool(snapshot.cluster_id)),
+        sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
     hosts = list(_hosts(claims, request, merger))
     if claims.of_ports:
@@ -71,7 +71,6 @@ def desired(
         collected,
         removal_reasons=change_reasons.of_hosts(request, inventory, collected, refusals),
         widening_reasons=change_reasons.of_protection(request, inventory, collected),
-        unclear_protection=unclear_protection.doubts((it.claimed for it in hosts), settings),
     )
 
 
@@ -103,7 +102,7 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
     # A host gets an error if its Gateway or ingress controller cannot serve all of it.
     for planner in optional_planners(request.settings):
         won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
-    if request.settings.has_proxies and request.checks_proxies:
+    if request.settings.has_proxies and request.knows_logins:
         from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
@@ -155,6 +154,9 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         },
         closed_ports=claims.closed_ports,
         named_by=claims.named_by,
+        protection_requests={
+            host.claimed.host: host.protection_request for host in hosts if host.protection_request
+        },
         requested_access={
             it.claimed.live.key: it.requested for it in hosts if it.claimed.live and it.requested
         },

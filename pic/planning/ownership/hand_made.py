@@ -46,7 +46,7 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     copied = entry.unmanaged
     has_own_login = entry.sso and not copied.sso
     # A private host always has a login, and a withheld one may have got it for the hold.
-    has_login_for_hold = entry.withheld and not copied.sso
+    has_login_for_hold = entry.withheld and entry.policy.has_login and not copied.sso
     # An unconfirmed write may have failed to remove something that pic had set.
     to_clear = memory.access_to_clear(live.host)
 

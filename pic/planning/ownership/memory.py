@@ -337,7 +337,11 @@ class Memory:
             and (bool(entry.second_name_of) or not self.limits.is_of_preview(entry))
             # The host was protected if making it public (`OPEN`) would be a widening, or if its
             # proxy had a filter that the guard would miss.
-            and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.protects))
+            and bool(
+                entry.requires_login
+                or widenings(entry.policy, OPEN)
+                or (entry.proxy and entry.proxy.protects)
+            )
         )
 
     def remembers_approvals(self, entry: AnyEntry) -> bool:
@@ -669,9 +673,9 @@ def _with_state(
         registered = hosts.get(deployed.host)
         if registered is None:
             registered = _awaited(deployed) if has_register else deployed
-        if registered.closed:
-            # pic has blocked this host instead of deleting it. The state has that block and any
-            # edit from the dashboard, and neither belongs in the entry.
+        if registered.is_blocked_by_guard:
+            # pic has blocked this host only for now. The state has that block and any edit from
+            # the dashboard, and neither belongs in the entry.
             continue
         # The entry may be older than the last deployment: its bucket is stale, or pic may not read
         # the register. A run without that permission updates no entries.
@@ -684,7 +688,8 @@ def _with_state(
             hosts[deployed.host] = replace(
                 registered,
                 sso=registered.sso or deployed.sso,
-                block_access=registered.block_access or deployed.block_access,
+                block_access=registered.block_access
+                or (deployed.block_access and not registered.reopened),
                 access=registered.access.filled_from(deployed.access),
             )
     records = {**register.records, **carried.records}
@@ -801,7 +806,8 @@ class PlanRequest:
             `<project>.<stack>`.
         memory: What pic remembers of its hosts, and so which live objects are ours.
         protects_only: Whether the run is refused, so that it may only add blocks and first logins.
-        checks_proxies: Whether the filters of a proxy can refuse or block a host.
+        knows_logins: Whether the snapshot has the logins that hosts would keep. Only then can
+            `require-login` or the filters of a proxy refuse a host.
     """
 
     snapshot: Snapshot
@@ -809,4 +815,4 @@ class PlanRequest:
     stack: str
     memory: Memory
     protects_only: bool = False
-    checks_proxies: bool = True
+    knows_logins: bool = True

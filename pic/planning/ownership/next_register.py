@@ -74,7 +74,8 @@ class Withheld:
     Attributes:
         resource: Says which namespace and source the host belongs to.
         approved: The protection that pic cannot write, and that the register has to remember.
-        why: The cause in words, with which a held change explains the block.
+        why: The cause in words, with which a held change explains the block; empty if the block
+            has another cause than a hold.
     """
 
     resource: Resource
@@ -244,6 +245,7 @@ class RegisterBuilder:
             login_by_default=sso and host in self.default_logins,
             gateways=old.gateways if old and old.gateways else gateways,
             last_move=moves.recorded(resource, lives, self.memory),
+            requires_login=resource.requires_login,
             reopened=bool(lives) and self._reopens(host),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
@@ -252,14 +254,11 @@ class RegisterBuilder:
         return entry
 
     def _reopens(self, host: str) -> bool:
-        """Say whether a planned host was closed, and no run is known to have lifted its block.
-
-        A closed host is one that pic has blocked instead of deleting it.
-        """
+        """Say whether this run lifts a temporary block, or no run is known to have done so."""
         old = self.memory.register.hosts.get(host)
-        if old is None:
+        if old is None or host in self.withheld:
             return False
-        return bool(old.closed) or (old.reopened and not self.memory.is_confirmed(host))
+        return old.has_temporary_block(is_confirmed=self.memory.is_confirmed(host))
 
     def _login_and_block(
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]

@@ -33,6 +33,7 @@ from pic.planning.sources.keys import (
     NAMES,
     PORTS,
     PREFIX,
+    REQUIRE_LOGIN,
     SECRET_REFS,
     SENSITIVE,
     VISIBILITY,
@@ -59,7 +60,13 @@ T = TypeVar("T")
 LEGACY_CLASS = "kubernetes.io/ingress.class"
 CANARY = "nginx.ingress.kubernetes.io/canary"
 
-PROTECTING = frozenset({"sso", "block-access"})
+# The switches that pic applies even if their key is misspelt, each with its effect.
+_EFFECTS = {
+    "sso": "a login is required",
+    REQUIRE_LOGIN: "nobody gets in unless the host has a login",
+    "block-access": "all access is blocked",
+}
+PROTECTING = frozenset(_EFFECTS)
 # Keys that decide the public hosts.
 _HOST_NAME_KEYS = frozenset({"domain-name", "subdomain"})
 # Keys that close a host by something else than a login, so that pic has nothing to fall back on.
@@ -103,6 +110,7 @@ class IngressOptions:
             of pic's annotations decides who gets in.
         unusable: The first value for which the hosts stay as they are; None if `holds` is false.
         access: Who gets in. A lock (password, PIN or basic auth) names its Secret.
+        require_login: The hosts need a login, which may come from Pangolin's dashboard.
         no_sso: The annotation `sso` is false.
         lock_unreadable: An annotation for a lock or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
@@ -124,6 +132,7 @@ class IngressOptions:
     access: Access = NO_ACCESS
     health: HealthCheck | None = None
     rewrite: Rewrite | None = None
+    require_login: bool = False
     no_sso: bool = field(default=False, compare=False)
     lock_unreadable: bool = field(default=False, compare=False)
     protection_unreadable: bool = field(default=False, compare=False)
@@ -142,7 +151,9 @@ class IngressOptions:
 
         That is so if the access policy that they declare is anything but public.
         """
-        policy = declared(self.access, sso=self.sso, blocked=self.block_access)
+        policy = declared(
+            self.access, sso=self.sso or self.require_login, blocked=self.block_access
+        )
         return policy.level is not AccessLevel.PUBLIC
 
 
@@ -213,7 +224,6 @@ def asks_for_protection(key: str, value: str | None) -> bool:
     if name is None:
         return False
     alike = LookAlike(key, name, value)
-    # `PROTECTING` has the two switches `sso` and `block-access`.
     return _is_risky_typo(alike) or (name in PROTECTING and _may_mean_on(alike))
 
 
@@ -313,6 +323,7 @@ class _Reader:
             access=self.access(namespace, inherited),
             health=self.health(),
             rewrite=self.rewrite(),
+            require_login=self.protection(REQUIRE_LOGIN, "it counts as true"),
             no_sso=switch(self.values, "sso") is Switch.OFF,
         )
         # The calls above have put the problem of each bad value into `self.unreadable`.
@@ -383,7 +394,7 @@ class _Reader:
             self.unreadable[name] = problem
 
     def protection(self, name: str, effect: str) -> bool:
-        """Say whether the switch `name`, `sso` or `block-access`, is on.
+        """Say whether the switch `name`, one of `PROTECTING`, is on.
 
         An unreadable value counts as on, and is reported with `effect`, the words for what pic does
         meanwhile. A misspelt key (one of `look_alikes`) counts as on unless its value is false.
@@ -573,7 +584,7 @@ def _look_alike_message(alike: LookAlike) -> str:
         return f"{message} Until then {HOLDS}"
     if alike.name not in PROTECTING or not _may_mean_on(alike):
         return f"{message} Until then pic does not apply it" if lacks_prefix else message
-    effect = "a login is required" if alike.name == "sso" else "all access is blocked"
+    effect = _EFFECTS[alike.name]
     if lacks_prefix:
         return f"{message} Until then a new host is refused, and for an existing one {effect}"
     return f"{message} Until then pic applies it anyway, and {effect}"

@@ -10,6 +10,7 @@ from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
 PREFIX = "pangolin.ingress.k8s.io/"
 # What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
 HOLDS = "existing hosts change only to gain protection, and new hosts are not exposed"
+REQUIRE_LOGIN = "require-login"
 
 
 @frozen
@@ -102,6 +103,12 @@ KEYS = (
     Key(
         "sso", "true, false", "true requires SSO, and lets in administrators", "a login is required"
     ),
+    Key(
+        REQUIRE_LOGIN,
+        "true, false",
+        "true refuses or blocks a host that has no login; one from Pangolin's dashboard counts",
+        "it counts as true",
+    ),
     Key("block-access", "true, false", "true blocks all access", "all access is blocked"),
     Key(
         "path-regex",
@@ -147,7 +154,7 @@ PASSING = {
 }
 WHO_PASSES = (*PASSING.values(), "sso-provider")
 # Those that may take protection away from a host if they are misspelt, or a file has them twice.
-SENSITIVE = ("enabled", "sso", "block-access", *WHO_PASSES)
+SENSITIVE = ("enabled", "sso", REQUIRE_LOGIN, "block-access", *WHO_PASSES)
 _SENSITIVE_BY_SIMPLIFIED = {simplified(name): name for name in SENSITIVE}
 # Pangolin's own words, which are no typos of the key that is one letter away, and short forms.
 _KNOWN_WORDS = {

@@ -355,6 +355,7 @@ _GRAMMAR = (
     ("domain-name", _named(cel.DOMAIN, _LONGEST, _NO_ADDRESS), "a domain"),
     ("subdomain", _named(cel.LABELS, _LONGEST - _BELOW), "one or more DNS labels"),
     ("sso", _IS_SWITCH, "true or false"),
+    ("require-login", _IS_SWITCH, "true or false"),
     ("block-access", _IS_SWITCH, "true or false"),
     ("path-regex", _IS_SWITCH, "true or false"),
     ("backend-scheme", "{}.lowerAscii() in ['http', 'https']", "http or https"),

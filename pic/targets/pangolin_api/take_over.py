@@ -62,7 +62,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
             settings=trial_settings,
             stack=stack,
             memory=memory,
-            checks_proxies=bool(lives),
+            knows_logins=bool(lives),
         )
         host_rules = rules.ApiRules(trial, publishing.still_with_operator(trial, memory, settings))
         desired = desired_hosts(request, host_rules, NoticeLog())

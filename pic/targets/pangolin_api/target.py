@@ -329,6 +329,7 @@ class PangolinApi(Target):
             labels=labels,
             spec=resource.spec,
             pangolin_id=pangolin_id,
+            found=resource.policy if resource.unmanaged.unseen_login else None,
         )
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:

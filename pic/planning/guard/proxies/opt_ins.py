@@ -125,6 +125,8 @@ class OptIns:
         if options.enabled is not Switch.ON and not opts_in_implicitly:
             return False
         # pic does not apply this object's annotations, so the host must have their protection.
+        if options.require_login and not policy.has_login:
+            return False
         asked = declared(options.access, sso=options.sso, blocked=options.block_access)
         return not widenings(asked, policy)
 

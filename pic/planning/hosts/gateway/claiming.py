@@ -83,6 +83,7 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         own,
         sso=access_merge.has_sso((own, inherited)),
         block_access=own.block_access or inherited.block_access,
+        require_login=own.require_login or inherited.require_login,
         # `merged` takes claims, so each set of options is wrapped in a claim without a host.
         access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
@@ -126,7 +127,8 @@ def _with_inherited_rules(
 
 def _login(options: IngressOptions) -> AccessPolicy:
     """Return the login that some annotations ask for, as a policy without rules or a block."""
-    return declared(replace(options.access, rules=None), sso=options.sso, blocked=False)
+    login = declared(replace(options.access, rules=None), sso=options.sso, blocked=False)
+    return replace(login, unseen_login=options.require_login and not login.has_login)
 
 
 def with_gateway_protections(
@@ -596,7 +598,11 @@ def _protects(source: Ingress) -> bool:
     options = annotations.read(source.annotations, source.labels)
     # An unreadable annotation for a password or the like still asks for protection.
     return bool(
-        options.sso or options.block_access or options.access.protects or options.lock_unreadable
+        options.sso
+        or options.require_login
+        or options.block_access
+        or options.access.protects
+        or options.lock_unreadable
     )
 
 

@@ -90,6 +90,8 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
     options = first.options
     if any(it.block_access for it in losing_options):
         options = replace(options, block_access=True)
+    if any(losing.require_login for losing in losing_options):
+        options = replace(options, require_login=True)
     if any(map(_has_login, losing_options)) and not any(map(_has_login, claimed.options)):
         options = replace(options, sso=True)
     return replace(claimed, claims=(replace(first, options=options), *others))

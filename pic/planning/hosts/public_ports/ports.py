@@ -284,7 +284,7 @@ def _protection_refusal(service: Ingress) -> Problem | None:
         if annotations.asks_for_protection(key, value)
         and annotations.LOOK_ALIKES.labelled(key) != "enabled"
     ]
-    # Of the keys that lack pic's prefix, only `sso` and `block-access` count.
+    # Of the keys that lack pic's prefix, only switches such as `sso` count.
     keys += (
         key
         for key, value in sorted(service.annotations.items())

@@ -1,0 +1,211 @@
+"""Blocks each host that would be public although its sources ask for protection.
+
+The cause does not matter: a Secret may be late, an annotation misspelt, or a list of rules held. A
+host whose sources' rules would together refuse everyone gets the same block.
+
+The register keeps the access that the host has behind the block. So the block ends with its cause,
+and needs no approval to end.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice, Reason
+from pic.model.plan import Resource
+from pic.model.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
+from pic.planning.desired import Desired, ProtectionRequest
+from pic.planning.guard.added_protection import Protectors
+from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
+from pic.planning.hosts import effective_access
+from pic.planning.hosts.protection_requests import find_request, is_open
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import selection
+from pic.planning.sources.annotations import IngressOptions
+from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+
+
+class TemporaryBlocks:
+    """Adds the blocks to `builder`, which has what the run declares after all holds."""
+
+    def __init__(
+        self,
+        builder: PlanBuilder,
+        request: PlanRequest,
+        desired: Desired,
+        held: Sequence[GuardedChange],
+        notices: NoticeLog,
+    ) -> None:
+        self._builder = builder
+        self._request = request
+        self._desired = desired
+        self._notices = notices
+        self._protectors = Protectors(request, desired)
+        self._held_hosts = ids_of(held)
+        self._hosts_losing_login = ids_of(change for change in held if Part.SSO in change.parts)
+
+    def add_blocks(self, hosts: HostSubjects) -> None:
+        """Block the hosts that need it. Pangolin has no block for a port."""
+        builder = self._builder
+        for name, withheld in builder.withheld.items():
+            if host := _find_subject(hosts, name):
+                resource = self._keep_login_requirement(host, withheld.resource)
+                builder.withheld[name] = replace(withheld, resource=resource)
+        for name, resource in list(builder.resources.items()):
+            host = _find_subject(hosts, name)
+            if host is None or resource.port:
+                continue
+            builder.resources[name] = self._keep_login_requirement(host, resource)
+            if name not in builder.withheld:
+                self._check_host(host, builder.resources[name])
+
+    def _keep_login_requirement(self, host: HostSubject, resource: Resource) -> Resource:
+        """Return a resource that requires a login until the end of `require-login` is deployed."""
+        if not host.entry.requires_login:
+            return resource
+        if resource.held and host.live and host.live.policy.unseen_login:
+            resource = replace(resource, unmanaged=UNSEEN_LOGIN)
+        if resource.held or host.id in self._hosts_losing_login:
+            return replace(resource, requires_login=True)
+        return resource
+
+    def _check_host(self, host: HostSubject, resource: Resource) -> None:
+        """Block one host if it would be open against the will of its sources."""
+        # While a move is held, only another namespace claims the host, and that has no say yet.
+        planned = host.planned
+        if planned and resource.held and host.is_moved_by(planned):
+            planned = None
+        other_sources = self._list_other_sources(host, resource, is_claimed=planned is not None)
+        if _has_lasting_block(host, resource, planned, other_sources):
+            return
+        requested = self._desired.requested_access.get(planned.key) if planned else None
+        if requested and requested.rule_conflict:
+            self._block(host)  # Planning has warned of the conflict.
+            return
+        request = self._desired.protection_requests.get(host.id) if planned else None
+        has_dashboard = self._request.snapshot.schema.access
+        request = request or find_request(other_sources, has_dashboard=has_dashboard)
+        if not (request or resource.held or resource.requires_login):
+            return
+        policy = _predict_unblocked_access(resource, host)
+        if request and _is_open_by_pic(policy):
+            self._block_for_request(host, request, planned)
+        elif resource.requires_login and not (planned and planned.requires_login):
+            self._block_for_dropped_requirement(host, policy)
+        is_unsure = requested is not None and not requested.is_complete
+        # A host in its live form has the block of the last run, which must stay temporary.
+        if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
+            self._block(host)
+
+    def _list_other_sources(
+        self, host: HostSubject, resource: Resource, *, is_claimed: bool
+    ) -> list[tuple[Ingress, IngressOptions]]:
+        """Return the sources that may still protect a kept host, although they do not get it."""
+        if not resource.held:
+            return []
+        protectors = self._protectors
+        sources = protectors.sources(host)
+        if is_claimed:
+            sources = [
+                source for source in sources if host.id in protectors.refused.get(source.key, ())
+            ]
+        else:
+            sources += protectors.gateways(host)
+        settings = self._request.settings
+        return [(source, selection.options_of(source, settings)) for source in sources]
+
+    def _block_for_request(
+        self, host: HostSubject, request: ProtectionRequest, planned: Resource | None
+    ) -> None:
+        """Block an open host, and say why: in its held change if that is the cause."""
+        is_held = host.id in self._held_hosts
+        if planned and is_held and not is_open(_predict_unblocked_access(planned, host)):
+            self._block(host, "Without this change everyone would get in")
+        else:
+            self._block(host)
+            self._warn(host, request)
+
+    def _block_for_dropped_requirement(self, host: HostSubject, policy: AccessPolicy) -> None:
+        """Block a host that has lost both its login and the annotation `require-login`."""
+        if policy.has_login or not (is_open(policy) or host.entry.withheld):
+            return
+        if host.id in self._hosts_losing_login:
+            self._block(host, "pic sees no login that it could keep")
+        else:
+            cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
+            self._block(host)
+            self._warn(host, ProtectionRequest(host.about, cause))
+
+    def _block(self, host: HostSubject, why_held: str = "") -> None:
+        """Block a host, or leave it unpublished if it is not live.
+
+        `why_held` explains the block in the host's held changes, if their approval would end it.
+        """
+        builder = self._builder
+        if host.id in builder.withheld or not self._request.snapshot.schema.protection:
+            return
+        access = effective_access.after(builder.resources[host.id], host.current)
+        builder.block(host, host.id, replace(access, blocked=False))
+        withheld = replace(builder.withheld[host.id], why=why_held)
+        builder.put(host.id, Hold(withheld.resource if host.current else None, withheld))
+
+    def _warn(self, host: HostSubject, request: ProtectionRequest) -> None:
+        """Tell the source of a host about the block, or that the CRD has none."""
+        message = f"pic blocks {host.id} for now, because {request.cause}"
+        if host.current is None:
+            message = f"{host.id} is not exposed, because {request.cause}"
+        if host.id not in self._builder.withheld:
+            message = f"the CRD has no blockAccess, so {host.id} is PUBLIC although {request.cause}"
+        self._notices.put(Notice(Reason.PROTECTION_MISSING, request.source, message, host.id))
+
+
+def _find_subject(hosts: HostSubjects, name: str) -> HostSubject | None:
+    """Return the subject of a host, whether it is planned or only live; None for a new one."""
+    if planned := hosts.planned.get(name):
+        return hosts.with_history(planned)
+    return hosts.live(name)
+
+
+def _has_lasting_block(
+    host: HostSubject,
+    resource: Resource,
+    planned: Resource | None,
+    other_sources: Sequence[tuple[Ingress, IngressOptions]],
+) -> bool:
+    """Say whether a resource has a block other than the temporary one of the last run."""
+    if not resource.spec.policy.blocked:
+        return False
+    is_temporary = host.entry.has_temporary_block(is_confirmed=host.is_confirmed)
+    if host.is_closed or host.approved.blocked or not is_temporary:
+        return True
+    if planned and planned.spec.policy.blocked:
+        return True
+    return any(options.block_access for _, options in other_sources)
+
+
+def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPolicy:
+    """Return who would get in once a resource is written, if it had no block."""
+    live = host.current
+    policy = effective_access.after(resource, live)
+    if live and effective_access.keeps(resource, live):
+        if live.access.why or (live.policy.shared and live.read_failure):
+            # A failed read shows nothing new, so the host counts as protected as it was.
+            if host.entry.withheld:
+                return OPEN
+            return replace(policy, blocked=False, unseen_login=not is_open(host.entry.policy))
+        if live.policy.shared:
+            # The shared policy decides, whatever login and rules pic declares.
+            policy = replace(live.policy, enabled=policy.enabled)
+    return replace(policy, blocked=False)
+
+
+def _is_open_by_pic(policy: AccessPolicy) -> bool:
+    """Say whether a host is open, unless a rule from the dashboard skips a login that it has.
+
+    An administrator has then decided so. pic leaves that rule in place, and reports it.
+    """
+    if policy.has_login and Part.RULES not in policy.managed:
+        return False
+    return is_open(policy)

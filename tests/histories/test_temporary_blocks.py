@@ -1,0 +1,309 @@
+"""A host whose sources ask for protection is blocked while pic cannot deploy that protection."""
+
+import pytest
+
+from dev.pangolin_api import Visitor
+from tests.histories import dashboard, objects
+from tests.histories.luck import Luck
+from tests.histories.steps import Fail, Kill
+from tests.support.facts import mentions
+from tests.support.rebuilding import WAYS, digest, host, new_lab
+
+A = host("a")
+OFFICE = "allow cidr 10.0.0.0/8, deny cidr 0.0.0.0/0, deny cidr ::/0"
+COUNTRIES = "pass country NL, deny cidr 0.0.0.0/0, deny cidr ::/0"
+LATE = {"password_secret_ref": "late"}
+REQUIRED = {"require_login": "true"}
+NO_REMOVALS = {"maxRemovals": 0, "maxRemovalRatio": 0}
+
+
+@pytest.fixture
+def lab():
+    with new_lab() as lab:
+        lab.settings["hostPolicy"] = {name: ["*.example.com"] for name in ("red", "blue")}
+        lab.settings["readSecrets"] = True
+        lab.expose("c", namespace="blue")
+        yield lab
+
+
+def deploy(lab, way="own", **annotations):
+    lab.expose("a", way, **annotations)
+    return lab.up()
+
+
+def create_secret(lab):
+    lab.site.put("Secret", "red", "late", objects.secret("red", "first"))
+
+
+def observe(lab):
+    """Return what a stranger meets at the host."""
+    routes = [route for route in lab.server.routes if route.host == A]
+    if any(route.reach("/", Visitor()) == "open" for route in routes):
+        return "public"
+    lives = dashboard.lives(lab.server.store, "a")
+    if not lives:
+        return "absent"
+    return "blocked" if lives[0].door.blocked else "protected"
+
+
+def deploy_with_dashboard_login(lab, way="own", *, part="password", value=True):
+    deploy(lab, way)
+    dashboard.edit(lab.server, "a", part, value)
+    return deploy(lab, way, **REQUIRED)
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_late_secret_blocks_a_public_host_until_it_arrives(lab, way):
+    deploy(lab, way)
+
+    assert (deploy(lab, way, **LATE).code, observe(lab)) == (0, "blocked")
+    status = lab.pic("status")
+    assert status.code == 6
+    assert mentions(status.out, "blocked", "red/late")
+
+    create_secret(lab)
+    assert (lab.up().code, observe(lab)) == (0, "protected")
+
+
+@pytest.mark.parametrize(
+    ("way", "annotations"),
+    [
+        *((way, LATE) for way in WAYS),
+        ("own", {"bare": {"sso-roles": "Ops"}}),
+        ("own", {"bare": {"rules": OFFICE}}),
+        ("own", {"blok_acess": "true"}),
+        ("gateway", {"login": "true"}),
+        ("own", {**LATE, "sso": "false", "rules": "allow path /api/*"}),
+    ],
+)
+def test_the_block_ends_when_the_source_no_longer_asks(lab, way, annotations):
+    deploy(lab, way)
+    deploy(lab, way, **annotations)
+
+    assert (lab.up().code, observe(lab), lab.pic("status").code) == (0, "blocked", 6)
+    assert (deploy(lab, way).code, observe(lab)) == (0, "public")
+
+
+@pytest.mark.parametrize(
+    "annotations",
+    [
+        {"bare": {"rules": "deny path /admin/*"}},
+        {"bare": {"rules": COUNTRIES}},
+        {"rules": COUNTRIES, "backend_scheme": "wrong"},
+        {**LATE, "rules": "allow path /*"},
+        {**REQUIRED, "rules": "allow path /*"},
+        {"login": "true", "sso": "false"},
+        {"colour": "blue"},
+        {"require_login": "false"},
+    ],
+)
+def test_a_request_that_admits_strangers_blocks_nothing(lab, annotations):
+    lab.settings["foreignProtection"] = "hold"
+    deploy(lab)
+
+    deploy(lab, **annotations)
+
+    assert observe(lab) == "public"
+
+
+def test_another_namespace_cannot_block_a_host(lab):
+    deploy(lab)
+    lab.expose("a", namespace="blue", **LATE, **REQUIRED)
+
+    lab.up()
+
+    assert observe(lab) == "public"
+
+
+def test_a_source_that_has_lost_its_host_can_still_block_it(lab):
+    deploy(lab)
+    lab.settings |= {"hostPolicy": {"blue": ["*.example.com"]}, **NO_REMOVALS}
+
+    run = deploy(lab, rules=OFFICE)
+
+    assert (run.held, observe(lab)) == ({A: {"removed"}}, "blocked")
+
+
+def test_the_block_stays_temporary_while_a_removal_is_held(lab):
+    deploy(lab)
+    deploy(lab, **LATE)
+    lab.delete("a")
+
+    runs = [lab.up(**NO_REMOVALS), lab.up(**NO_REMOVALS)]
+
+    assert (digest(runs[0], A), observe(lab)) == (digest(runs[1], A), "blocked")
+    assert (deploy(lab).code, observe(lab)) == (0, "public")
+
+
+def test_the_block_stays_temporary_after_the_loss_of_the_state(lab):
+    deploy(lab)
+    deploy(lab, **LATE)
+    lab.site.lose_state("prod")
+    lab.up()
+    create_secret(lab)
+
+    assert (lab.up().code, observe(lab)) == (0, "protected")
+
+
+def test_the_guard_compares_with_the_access_before_the_block(lab):
+    deploy(lab, rules="deny path /admin/*")
+    deploy(lab, **LATE)
+
+    assert observe(lab) == "blocked"
+    assert (deploy(lab).held, observe(lab)) == ({A: {"weakened"}}, "public")
+
+
+def test_a_block_that_the_source_adds_meanwhile_needs_an_approval_to_end(lab):
+    deploy(lab)
+    deploy(lab, **LATE)
+    deploy(lab, block_access="true", **LATE)
+
+    assert (deploy(lab).held, observe(lab)) == ({A: {"weakened"}}, "blocked")
+
+
+@pytest.mark.parametrize("writes", [0, 1])
+def test_a_run_that_is_killed_while_it_lifts_the_block_costs_no_approval(lab, writes):
+    deploy(lab)
+    deploy(lab, **LATE)
+    create_secret(lab)
+    lab.server.luck = Luck(Kill(after=writes, of="write"))
+    lab.site.up("prod", lab.settings, full=False)
+    assert lab.server.luck.struck
+    assert observe(lab) != "public"
+    lab.server.luck = Luck()
+
+    assert (lab.up().code, observe(lab)) == (0, "protected")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("status", [403, 502])
+@pytest.mark.parametrize("expected", ["protected", "blocked"])
+def test_a_failed_read_neither_blocks_nor_lifts_a_block(lab, expected, status):
+    deploy_with_dashboard_login(lab, value=expected == "protected")
+
+    for requests in range(12):
+        lab.server.luck = Luck(Fail(after=requests, of="request", status=status))
+        lab.site.up("prod", lab.settings, full=True)
+        assert observe(lab) == expected
+
+
+def test_a_shared_policy_that_admits_everyone_gets_the_block(lab):
+    deploy(lab, sso="true")
+    dashboard.edit(lab.server, "a", "policy", "open")
+
+    lab.up("--full")
+    assert observe(lab) == "blocked"
+
+    dashboard.edit(lab.server, "a", "policy", None)
+    assert (lab.up().code, observe(lab)) == (0, "protected")
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_required_login_follows_the_dashboard(lab, way):
+    assert (deploy_with_dashboard_login(lab, way).code, observe(lab)) == (0, "protected")
+
+    dashboard.edit(lab.server, "a", "password", value=False)
+    assert (lab.up().code, observe(lab), lab.pic("status").code) == (0, "blocked", 6)
+
+    dashboard.edit(lab.server, "a", "pincode", value=True)
+    assert (lab.up().code, observe(lab)) == (0, "protected")
+
+
+@pytest.mark.parametrize(
+    ("part", "value"), [("basic", True), ("whitelist", ("eve@example.org",)), ("policy", "login")]
+)
+def test_any_login_method_is_enough(lab, part, value):
+    run = deploy_with_dashboard_login(lab, part=part, value=value)
+
+    assert (run.code, observe(lab)) == (0, "protected")
+
+
+@pytest.mark.parametrize(
+    "annotations",
+    [REQUIRED, {**REQUIRED, "sso": "false"}, {"require_login": "ture"}, {"require_logn": "true"}],
+)
+def test_a_new_host_without_its_required_login_is_refused(lab, annotations):
+    lab.settings["defaultLogin"] = True
+
+    run = deploy(lab, **annotations)
+
+    assert observe(lab) == "absent"
+    assert mentions(run.out + run.err, "k8s.io/sso", "password-secret-ref")
+
+
+def test_a_route_cannot_lift_the_requirement_of_its_gateway(lab):
+    deploy(lab, "gateway")
+    gateway = objects.gateway({"require-login": "true"}, admits=True)
+    lab.site.put("Gateway", "edge", "public", gateway)
+
+    deploy(lab, "gateway", require_login="false", rules="allow path /*")
+
+    assert observe(lab) == "blocked"
+
+
+@pytest.mark.parametrize(("has_password", "expected"), [(True, "protected"), (False, "blocked")])
+def test_a_take_over_counts_the_login_of_the_resource(lab, has_password, expected):
+    targets = ("/ web.red.svc.cluster.local:80",)
+    dashboard.create(lab.server, "a", {"password": has_password}, private=False, targets=targets)
+    number = lab.ids[A]
+    lab.settings["takeOver"] = [A]
+
+    run = deploy(lab, **REQUIRED)
+
+    assert (run.code, lab.ids[A], observe(lab)) == (0, number, expected)
+    assert lab.server.store.resources[number]["niceId"].startswith("pic-")
+
+
+def test_sso_from_the_dashboard_is_held_and_its_approval_blocks(lab):
+    run = deploy_with_dashboard_login(lab, part="sso")
+    assert (run.held, observe(lab)) == ({A: {"weakened"}}, "protected")
+
+    assert (lab.up("--acknowledge", digest(run, A)).code, observe(lab)) == (0, "blocked")
+
+
+@pytest.mark.parametrize("meanwhile", ["blocked", "absent"])
+def test_dropping_the_requirement_of_a_host_without_a_login_is_held(lab, meanwhile):
+    deploy(lab)
+    deploy(lab, **REQUIRED)
+    if meanwhile == "absent":
+        lab.delete("a")
+        lab.up()
+        lab.site.pause(days=2)
+
+    runs = [deploy(lab), lab.up()]
+
+    assert (digest(runs[0], A), observe(lab)) == (digest(runs[1], A), meanwhile)
+    assert (lab.up("--acknowledge", digest(runs[0], A)).code, observe(lab)) == (0, "public")
+
+
+def test_an_error_in_the_source_does_not_drop_the_requirement(lab):
+    deploy(lab)
+    deploy(lab, **REQUIRED)
+
+    deploy(lab, backend_scheme="wrong")
+
+    assert observe(lab) == "blocked"
+    assert (deploy(lab).held, observe(lab)) == ({A: {"weakened"}}, "blocked")
+
+
+def test_a_login_replaces_the_requirement_without_an_approval(lab):
+    deploy(lab)
+    deploy(lab, **REQUIRED)
+
+    assert (deploy(lab, sso_roles="Ops").code, observe(lab)) == (0, "protected")
+
+
+def test_a_host_with_a_login_may_drop_the_requirement(lab):
+    deploy_with_dashboard_login(lab)
+
+    assert (deploy(lab).code, observe(lab)) == (0, "protected")
+
+
+def test_the_requirement_replaces_the_login_of_another_controller(lab):
+    deploy_with_dashboard_login(lab)
+    auth = {"nginx.ingress.kubernetes.io/auth-url": "https://auth.example.org/"}
+
+    run = deploy(lab, bare=auth, **REQUIRED)
+
+    assert (run.code, observe(lab)) == (0, "protected")
+    assert "ForeignProtection" not in run.out + run.err
