@@ -95,14 +95,6 @@ def test_digests_are_sorted_and_short() -> None:
     assert [len(digest) for digest in digests] == [16, 16]
 
 
-def test_a_public_host_comes_before_other_warnings_with_its_reason() -> None:
-    public = replace(notice("wiki is PUBLIC"), is_still_open=True)
-
-    [(_, _, text)] = warned(notice("a: no"), public)
-
-    assert text.startswith(public.message)
-
-
 def test_the_event_of_a_held_change_has_its_digest_and_is_no_news_for_that() -> None:
     held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
     notices = [replace(notice("a.example.com keeps its login", Reason.HELD), host=held.host)]

@@ -197,8 +197,8 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
     [row] = status(publisher)
     assert row[:3] == (HOST, "error", "published")
     assert says(row[3], "SecretUnusable")
-    [notice] = (it for it in publisher.situation().plan.notices if it.reason == "SecretUnusable")
-    assert notice.is_still_open == (sso == "false")
+    [resource] = publisher.situation().plan.resources
+    assert resource.policy.blocked == (sso == "false")
 
 
 def test_a_wait_reads_only_the_written_hosts_and_those_only_once(publisher):

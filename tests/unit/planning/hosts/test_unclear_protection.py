@@ -1,4 +1,4 @@
-"""Tests that a protection which pic cannot place publishes no new host, and spares a live one."""
+"""Tests that a protection which pic cannot place publishes no new host, and blocks a public one."""
 
 from dataclasses import replace
 
@@ -28,7 +28,7 @@ BARE = {
     "basic-auth-secret-ref": "door",
     "visibility": "private",
 }
-# A live host ignores these.
+# pic applies none of these.
 WEAK = [
     *({key: value} for key, value in BARE.items()),
     *({f"{PREFIX}{name}": "true"} for name in ("login", "auth", "password", "basic-auth")),
@@ -230,14 +230,16 @@ def test_a_bare_opt_in_is_told():
 
 
 @pytest.mark.parametrize("written", [*WEAK, {f"{PREFIX}blok-acess": "true"}], ids=str)
-def test_a_live_host_that_stays_open_is_called_public(written):
-    [notice] = [it for it in plan(ingress(written, OLD, NEW)).notices if it.is_still_open]
+def test_a_live_host_that_would_stay_open_is_blocked(written):
+    planned = plan(ingress(written, OLD, NEW))
 
-    assert (notice.host, notice.reason) == (OLD, Reason.UNKNOWN_ANNOTATION)
+    [notice] = [notice for notice in planned.notices if notice.reason is Reason.PROTECTION_MISSING]
+    assert [resource.policy.level for resource in planned.resources] == ["blocked"]
+    assert notice.host == OLD
     assert next(iter(written)) in notice.message
 
 
-def test_a_host_with_a_login_is_not_called_public():
+def test_a_host_with_a_login_is_not_blocked():
     planned = plan(ingress({"sso-roles": "Ops", f"{PREFIX}sso": "true"}, OLD))
 
-    assert not any(it.is_still_open for it in planned.notices)
+    assert [resource.policy.level for resource in planned.resources] == ["login"]

@@ -24,9 +24,7 @@ def assert_holds(source):
     planned = plan(cluster([source], [live(OLD)], [entry(OLD)]))
 
     assert [(it.host, it.held) for it in planned.resources] == [(OLD, True)]
-    unknown = [it for it in planned.notices if it.reason is Reason.UNKNOWN_ANNOTATION]
-    # Another notice may say that the live host is public.
-    [notice] = [it for it in unknown if not it.is_still_open]
+    [notice] = [it for it in planned.notices if it.reason is Reason.UNKNOWN_ANNOTATION]
     assert notice.message.endswith(HOLDS)
     return notice.message
 

@@ -36,10 +36,6 @@ OPEN, SHUT = make_live(PUBLIC), make_live(CLOSED)
 CASES = {
     "nothing": (reviewed(), "No changes"),
     "a warning": (reviewed(Notice(Reason.NO_RULES, WEB, "none")), "1 warning"),
-    "protection without effect": (
-        reviewed(Notice(Reason.NO_RULES, WEB, "none", PUBLIC.host, is_still_open=True)),
-        "public",
-    ),
     "a skipped file": (reviewed(SKIPPED), "read"),
     "a skipped file and a host": (reviewed(SKIPPED, created=(CLOSED,)), "read"),
     "an unread target": (reviewed(unread=UNREAD), "pihole"),
