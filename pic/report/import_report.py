@@ -20,6 +20,7 @@ from pic.core.json_values import Raw, mapping, text
 from pic.core.text import visible
 from pic.model.notices import Ref
 from pic.model.serialise import Json
+from pic.planning.sources.keys import REQUIRE_LOGIN
 
 # With kubectl's own field manager, applying the old manifest again would remove the annotations.
 MANAGER = "pic-import"
@@ -89,6 +90,7 @@ class Entry:
         changes: What it would store differently, although visitors get the same.
         warnings: What a deployment would warn about.
         in_dashboard: What it would keep, although no annotation says it.
+        dashboard_login: Its login methods, such as "password", if no annotation can describe any.
     """
 
     host: str
@@ -108,6 +110,7 @@ class Entry:
     changes: Sequence[str] = ()
     warnings: Sequence[str] = ()
     in_dashboard: Sequence[str] = ()
+    dashboard_login: str = ""
 
 
 @frozen
@@ -344,6 +347,7 @@ def render_yaml(found: Import, steps: Sequence[str]) -> str:
     if found.manifests:
         way_back = f"{wording.command('help')} migrating#leave-pic-and-keep-the-hosts"
         head += ["", *_DO_NOT_DELETE, f"  {way_back}"]
+    login_remarks = _describe_dashboard_logins(found.resources)
     documents = []
     for manifest in found.manifests:
         metadata = mapping(manifest.get("metadata"), "metadata")
@@ -352,8 +356,32 @@ def render_yaml(found: Import, steps: Sequence[str]) -> str:
         remark = "New"
         if about.title in found.own_objects:
             remark = "YOUR OWN OBJECT: this only adds annotations to it"
-        documents.append(f"# {remark}\n{yaml.dump(manifest, Dumper=_Dumper, sort_keys=False)}")
+        comment = "\n".join(_comments([remark, *login_remarks.get(about.title, ())]))
+        documents.append(f"{comment}\n{yaml.dump(manifest, Dumper=_Dumper, sort_keys=False)}")
     return "\n".join([*_comments(head), "", "---\n".join(documents), *_comments(steps)])
+
+
+def _describe_dashboard_logins(entries: Iterable[Entry]) -> dict[str, list[str]]:
+    """Return the comments about logins that stay in the dashboard, by the title of their object."""
+    remarks: dict[str, list[str]] = {}
+    for entry in entries:
+        if not entry.dashboard_login:
+            continue
+        login = (
+            f"The login of {entry.host} ({entry.dashboard_login}) stays in Pangolin's dashboard."
+        )
+        for title, annotations in entry.annotations.items():
+            names = set(map(_short, annotations))
+            if REQUIRE_LOGIN in names:
+                effect = (
+                    f"With {REQUIRE_LOGIN}, pic exposes no host of this object without a login."
+                )
+            elif "sso" in names:
+                effect = f"This object also has a public host. Split it to use {REQUIRE_LOGIN}."
+            else:
+                continue
+            remarks.setdefault(title, [effect]).insert(-1, login)
+    return remarks
 
 
 def _comments(lines: Iterable[str]) -> list[str]:

@@ -15,6 +15,7 @@ from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.text import visible
+from pic.model.notices import Ref
 from pic.model.plan import Resource, Snapshot, listed_sites
 from pic.model.published import PublicResource, Published
 from pic.report.import_report import Entry, Import, Movability
@@ -25,7 +26,13 @@ from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot.assemble import RawSnapshot
-from pic.targets.pangolin_api.importing import entries, needed_settings, organisation, proposals
+from pic.targets.pangolin_api.importing import (
+    dashboard_logins,
+    entries,
+    needed_settings,
+    organisation,
+    proposals,
+)
 from pic.targets.pangolin_api.importing.comparison import Trial
 from pic.targets.pangolin_api.importing.destinations import Destination, Destinations, site_title
 from pic.targets.pangolin_api.importing.external_services import ExternalServices
@@ -104,8 +111,15 @@ def run(
     is_new = _lacks_namespace(snapshot, request.namespace)
     external = ExternalServices(request.namespace, snapshot.services or (), is_new=is_new)
     proof = _Proof(request, org, transport, objects, destinations.sites)
+    destination_by_id = {row.id: destinations.of(row) for row in rows}
+    routes_of_others = {
+        route.about
+        for row in rows
+        if not dashboard_logins.name_login(org.live(row).policy)
+        for route in destination_by_id[row.id].routes
+    }
     for row in rows:
-        proof.add(row, destinations.of(row), proxies, external)
+        proof.add(row, destination_by_id[row.id], proxies, external, routes_of_others)
     known = [it for it in org.published.sites if it.id in destinations.sites]
     return replace(
         proof.result(),
@@ -192,8 +206,12 @@ class _Proof:
         destination: Destination,
         proxies: WaysToProxies,
         external: ExternalServices,
+        routes_of_others: Collection[Ref],
     ) -> None:
-        """Add a resource, with its proposal if it can have one."""
+        """Add a resource, with its proposal if it can have one.
+
+        `routes_of_others` serve a host that is public, or whose login annotations can describe.
+        """
         entry = self._entries[row.id] = entries.of(self._org, row, destination)
         if entry.outcome is Movability.MANAGED:
             return
@@ -201,6 +219,8 @@ class _Proof:
             entries.check_movable(self._org, row, entry, self._settings)
             proxies.check(destination)
             proposal = proposals.propose(self._org.live(row), destination, self._settings, external)
+            if entry.dashboard_login:
+                proposal = dashboard_logins.require_login(proposal, self._objects, routes_of_others)
             # Pangolin has hosts that no setting can name, such as wildcards.
             self._request.settings(needed_settings.of([proposal], self._settings, ()))
             self._objects.check_printable(proposal)

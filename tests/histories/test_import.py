@@ -104,6 +104,7 @@ def check(folder, number):
         lines = yaml.safe_load(annotations.get(f"{PREFIX}rules", "[]"))
         assert Gate("login", tuple(map(rule, lines))).reach("/any", ANYONE) != "open"
     move.check_proposal(report.document, moved)
+    _check_required_logins(lab, report, moved)
     if not moved:
         assert report.document["manifests"] == []
         return Counter(outcomes.values())
@@ -123,6 +124,27 @@ def check(folder, number):
     again = read_only(lab, flags)
     assert {again.outcomes[it] for it in moved} == {"managed"}
     return Counter(outcomes.values()) + move.met
+
+
+def _check_required_logins(lab, report, moved):
+    """Check that an object requires a login if, and only if, no host of it could do without."""
+    doors_by_object, requiring = {}, set()
+    for entry in report.document["resources"]:
+        if entry["host"] not in moved:
+            continue
+        for title, annotations in entry["annotations"].items():
+            if title.startswith(("Ingress", "HTTPRoute")):
+                lives = dashboard.lives(lab.server.store, entry["host"])
+                doors_by_object.setdefault(title, []).extend(live.door for live in lives)
+            if f"{PREFIX}require-login" in annotations:
+                requiring.add(title)
+    assert requiring == {
+        title for title, found in doors_by_object.items() if all(map(_relies_on_dashboard, found))
+    }
+
+
+def _relies_on_dashboard(door):
+    return (door.has_login or door.certificate) and not (door.sso or door.whitelist)
 
 
 def _check_sight(outcome, old, new):

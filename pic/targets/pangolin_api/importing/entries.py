@@ -12,6 +12,7 @@ from pic.report.explain.access_summary import AccessMethods
 from pic.report.import_report import Entry, Flaw, Movability
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api import rules
+from pic.targets.pangolin_api.importing import dashboard_logins
 from pic.targets.pangolin_api.importing.destinations import Destination
 from pic.targets.pangolin_api.importing.organisation import Organisation
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError
@@ -35,6 +36,7 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         outcome=Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
         level=live.policy.label,
         partly_read=bool(live.policy.unknown or live.access.why),
+        dashboard_login=dashboard_logins.name_login(live.policy),
     )
 
 

@@ -1,0 +1,124 @@
+"""Tests what an import proposes for a host whose only login stays in the dashboard."""
+
+import pytest
+
+from tests.histories import dashboard
+from tests.support.homelab import CONTROLLER, GATEWAY, LAST_APPLIED, WEB
+from tests.support.routes import with_metadata
+from tests.support.wording import says
+
+NEW = "Ingress red/pangolin-a.example.com"
+REQUIRED = {"enabled": "true", "require-login": "true"}
+PUBLIC = {"enabled": "true", "sso": "false"}
+
+
+def list_doors(lab, hosts):
+    return [live.door for host in hosts for live in dashboard.lives(lab.server.store, host)]
+
+
+def check_equal_move(lab, report):
+    before = list_doors(lab, report.outcomes)
+
+    result = lab.move()
+
+    assert set(report.outcomes.values()) == {"equal"}
+    assert (result.code, result.held) == (0, {})
+    assert list_doors(lab, report.outcomes) == before
+
+
+def list_login_comments(lab):
+    lines = lab.imported("--output", "yaml").out.splitlines()
+    return [line for line in lines if line.startswith("#") and "login" in line]
+
+
+@pytest.mark.parametrize("login", ["password", "pincode", "basic", "certificate"])
+def test_the_manifest_requires_the_login_and_names_it(lab, login):
+    lab.project(defaultLogin=True)
+    lab.resource("a", WEB, **{login: True})
+
+    report = lab.proposed()
+
+    assert report.annotations("a") == {NEW: {"require-login": "true"}}
+    assert report["a"]["warnings"] == []
+    assert says(list_login_comments(lab), "a.example.com", report["a"]["dashboardLogin"])
+    check_equal_move(lab, report)
+
+
+@pytest.mark.parametrize(
+    "parts", [{"link": True}, {"password": True, "whitelist": ("eve@example.org",)}]
+)
+def test_a_share_link_is_no_login_and_a_whitelist_moves_into_code(lab, parts):
+    lab.resource("a", WEB, **parts)
+
+    assert "require-login" not in lab.proposed().annotations("a")[NEW]
+
+
+def test_no_object_with_a_public_host_requires_a_login(lab):
+    lab.ingress("red/both", "a", "b")
+    lab.route("red/mixed", "c", "d")
+    lab.route("red/alone", "c", path="/more")
+    lab.route("red/locked", "e", "f")
+    lab.resource("a", CONTROLLER, password=True)
+    lab.resource("b", CONTROLLER)
+    lab.resource("c", GATEWAY, password=True)
+    lab.resource("d", GATEWAY)
+    lab.resource("e", GATEWAY, password=True)
+    lab.resource("f", GATEWAY, pincode=True)
+
+    report = lab.proposed()
+
+    assert dict(pair for word in "abcdef" for pair in report.annotations(word).items()) == {
+        NEW: REQUIRED,
+        "Ingress red/pangolin-b.example.com": PUBLIC,
+        "HTTPRoute red/mixed": PUBLIC,
+        "HTTPRoute red/alone": REQUIRED,
+        "HTTPRoute red/locked": REQUIRED,
+        "Gateway gates/public": {"enabled": "false"},
+    }
+    assert says(list_login_comments(lab), "c.example.com", "public host")
+    check_equal_move(lab, report)
+
+
+def test_nor_does_the_advice_for_a_route_that_cannot_be_printed(lab):
+    secret = {LAST_APPLIED: "{}", "example.com/token": "made-up"}
+    body = with_metadata(lab.route("red/mixed", "a", "b"), annotations=secret)
+    lab.put("HTTPRoute", "red", "mixed", body)
+    lab.resource("a", GATEWAY, password=True)
+    lab.resource("b", GATEWAY)
+
+    reason = lab.proposed()["a"]["reason"]
+
+    assert "/sso" in reason
+    assert "require-login" not in reason
+
+
+def test_an_idle_sso_annotation_does_not_come_into_force(lab):
+    lab.ingress("red/a", "a", sso="true")
+    lab.resource("a", CONTROLLER, password=True)
+
+    report = lab.proposed()
+
+    assert report.annotations("a") == {"Ingress red/a": REQUIRED | PUBLIC}
+    check_equal_move(lab, report)
+
+
+@pytest.mark.parametrize(
+    "parts",
+    [{"rules": ("allow path /api/*",)}, {"rules": ("deny country AQ",)}, {"blocked": True}],
+    ids=["skipped", "denied", "blocked"],
+)
+def test_rules_and_a_block_move_together_with_the_requirement(lab, parts):
+    lab.ingress("red/b", "b")
+    lab.route("red/c", "c")
+    for word, target in {"a": WEB, "b": CONTROLLER, "c": GATEWAY}.items():
+        lab.resource(word, target, password=True, **parts)
+
+    check_equal_move(lab, lab.proposed())
+
+
+def test_the_login_stands_in_for_one_that_the_proxy_does_not_apply(lab):
+    idle = {"nginx.ingress.kubernetes.io/auth-url": "https://sso.example.com"}
+    lab.put("Ingress", "red", "a", with_metadata(lab.ingress("red/a", "a"), annotations=idle))
+    lab.resource("a", CONTROLLER, password=True)
+
+    check_equal_move(lab, lab.proposed())
