@@ -155,7 +155,7 @@ def test_a_check_from_the_dashboard_outlasts_a_hold_of_its_host(lab, is_annotate
     before = dict(target)
     check = {"health_check_path": "/up"} if is_annotated else {}
     lab.project(takeOver=["a.example.com"])
-    lab.ingress("red/other", "other", class_name="pangolin")
+    lab.ingress("blue/other", "other", class_name="pangolin")
     lab.ingress("red/a", "a", class_name="pangolin", sso="false", **check)
     assert lab.deploy().code == 0
 
