@@ -491,20 +491,21 @@ def test_undoing_a_rename_opens_the_old_host(lab):
     assert visits(lab)
 
 
-def test_a_second_name_beside_a_live_host_is_no_rename(lab):
+def test_a_second_name_beside_a_live_host_waits(lab):
     deployed(lab)
     rename(lab, "a", "b")
 
-    assert (lab.up().code, lab.server.reach(B)) == (0, "open")
+    assert (lab.up().held, B in lab.ids) == ({B: {"weakened"}}, False)
 
 
 def test_a_second_name_after_a_finished_rename_is_no_rename(lab):
     deployed(lab)
     rename(lab, "b")
     lab.up("--acknowledge", digest(lab.up(), B))
+    lab.up("--acknowledge", digest(lab.up(), A))
     rename(lab, "b", "d")
 
-    assert (lab.up().held, lab.server.reach(host("d"))) == ({A: {"removed"}}, "open")
+    assert (lab.up().held, lab.server.reach(host("d"))) == ({}, "open")
 
 
 @pytest.mark.parametrize("restored", ["", "register", "state", "refreshed state", "both"])

@@ -6,7 +6,8 @@ import pytest
 
 from pic.model.notices import Verdict
 from pic.settings.parse import Tenants
-from tests.histories import dashboard, objects
+from tests.histories import dashboard, objects, replaying
+from tests.histories.steps import Apply, Edit, Watch
 from tests.support import controllers
 from tests.support.api import CORE, ingress, service
 from tests.support.pangolin_server import on_each_profile
@@ -151,6 +152,15 @@ def test_a_host_that_the_same_run_takes_over_counts(publisher):
     imported = ingress("web", "a.example.com", sso="false")
 
     assert NEW in deploy(publisher, imported, ALIAS, take_over=("a.example.com",))
+
+
+@pytest.mark.slow
+def test_the_watcher_sees_a_password_that_is_newer_than_its_last_reading():
+    protected = Apply("red/a"), Watch(), Edit("a", "password", value=True)
+
+    world = replaying.replay([*protected, Apply("red/b"), Watch(turn="none")])
+
+    assert (world.server.reach("b.example.com"), world.violations) == ("nothing", [])
 
 
 def expose(stack, way, key, host, backend):
