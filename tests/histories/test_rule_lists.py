@@ -72,7 +72,7 @@ def test_a_kept_list_that_skips_the_requested_login_blocks_the_host(stack, way_o
 
     held = stack.up()
     assert (held.code, stack.up().code, stack.gets_in()) == (8, 8, False)
-    assert says(stack.held()[0]["reason"], "skip the login", "blocked")
+    assert says(stack.held()[0]["reason"], "everyone would get in", "blocked")
     assert (stack.live.door.rules, stack.pic("status").code) == (in_pangolin(EVERYONE), 6)
 
     if way_out == "approve":
@@ -240,6 +240,14 @@ def test_a_list_of_countries_keeps_the_digests_of_0_5(stack, before, namespace, 
 
     assert digest in printed_digests(run)
     assert "rules-only" not in run.out + run.err
+
+
+def test_a_kept_list_that_lets_a_country_skip_the_requested_login_blocks_the_host(stack):
+    stack.route(rules=text(("allow country DE", *DENY_ALL)))
+    stack.up()
+    stack.route(sso="true")
+
+    assert (stack.up().code, stack.gets_in(country="DE")) == (8, False)
 
 
 def test_a_take_over_waits_if_a_country_would_reach_more_paths(stack):
