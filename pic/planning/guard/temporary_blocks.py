@@ -132,7 +132,10 @@ class TemporaryBlocks:
         if policy.has_login or not (is_open(policy) or host.entry.withheld):
             return
         if host.id in self._hosts_losing_login:
-            self._block(host, "pic sees no login that it could keep")
+            why = "There is no login to keep"
+            if host.live and host.live.policy.unseen_login:
+                why = "pic cannot see the login from the dashboard, and assumes that there is none"
+            self._block(host, why)
         else:
             cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
             self._block(host)

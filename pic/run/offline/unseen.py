@@ -26,6 +26,10 @@ _PROXIED = (
 _UNRENDERED = (
     "the branch changes it, and the hosts that depend on it may come from {}, which is not rendered"
 )
+_REQUIRES_LOGIN = (
+    "the branch changes it, and {} now has require-login. pic cannot see the login from the"
+    " dashboard, so it cannot tell whether the deployment blocks the host"
+)
 _TRANSFORMED = (
     "the branch changes it. As written, that changes no host, but {} may alter the object"
 )
@@ -53,6 +57,13 @@ class Unseen:
             for source in (*base.sources, *plan.sources)
             if any(it.host in changed_hosts for it in source.hosts)
         }
+        newly_required = _find_unseen_logins(plan) - _find_unseen_logins(base) - set(changed_hosts)
+        self._requiring_login = {
+            source.about: outcome.host
+            for source in plan.sources
+            for outcome in source.hosts
+            if outcome.host in newly_required
+        }
         missing = (it for it in files.producers if it.is_missing)
         self._missing = [it.about for it in missing if not settings_file.installs_pic(it.body)]
         others = (it for it in self._missing if it.kind not in _RELEASES)
@@ -72,10 +83,17 @@ class Unseen:
             return _REFUSED.format("a host of it")
         if about in self._proxied:
             return _PROXIED.format(self._proxied[about])
-        if why := self._unseen_dependents(about):
+        if why := self._explain_required_login(about) or self._unseen_dependents(about):
             return why
         if self._transformers and about not in self._shown:
             return _TRANSFORMED.format(self._transformers[0].title)
+        return ""
+
+    def _explain_required_login(self, about: Ref) -> str:
+        """Name a host that gains `require-login` from a source, or perhaps from a Gateway."""
+        for source, host in self._requiring_login.items():
+            if about == source or (about.kind, source.kind) == (names.GATEWAY, names.HTTP_ROUTE):
+                return _REQUIRES_LOGIN.format(host)
         return ""
 
     def _unseen_dependents(self, about: Ref) -> str:
@@ -99,6 +117,11 @@ def open_routes(snapshot: Snapshot, settings: Settings, plan: Plan) -> dict[Ref,
     virtual_hosts = VirtualHosts(snapshot, settings)
     found = (virtual_hosts.at(it) for it in plan.resources if strangers.can_enter(it.policy))
     return {served.about: it.host for it in found if it for served in it.served}
+
+
+def _find_unseen_logins(plan: Plan) -> set[str]:
+    """Return the hosts whose only login would come from the dashboard."""
+    return {resource.host for resource in plan.resources if resource.unmanaged.unseen_login}
 
 
 def _refused(plan: Plan) -> set[Ref]:

@@ -211,7 +211,7 @@ def test_a_live_host_that_turns_to_its_gateway_is_not_new():
     world = World().deploy(gateway(), route())
     world.values["gateways"] = [THROUGH]
 
-    assert world.see(*objects) == world.see(gateway(), route()) != {}
+    assert world.see(*objects) == {"app.example.com": "blocked (held)"}
 
 
 def test_a_host_behind_a_controller_waits():

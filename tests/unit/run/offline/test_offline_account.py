@@ -299,7 +299,7 @@ def test_a_secret_without_the_label_gives_no_login(repo):
     repo.write("deploy/door.yaml", thing("v1", "Secret", "apps/door"))
     repo.write("deploy/blog.yaml", ingress("blog", password_secret_ref="door"))  # noqa: S106 - a name
 
-    assert (repo.changes(), "still PUBLIC" in repo.diff().out) == ({}, True)
+    assert (repo.changes(), "public → blocked" in repo.diff().out) == ({"updated": ["blog"]}, True)
 
 
 def test_the_settings_come_from_the_one_release_of_pic(repo):
