@@ -11,6 +11,7 @@ host's entry in the register is made from. If that resource is `held`, it has th
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from pic.model.notices import Verdict
 from pic.planning.guard.holds import hold
@@ -64,3 +65,34 @@ def can_move(held: Sequence[GuardedChange]) -> bool:
     """Say whether a host would get to its new namespace, although some changes of it wait."""
     resource = hold(held).remembered
     return resource is not None and not resource.held
+
+
+def merge_second_names(changes: Sequence[GuardedChange]) -> list[GuardedChange]:
+    """Return the changes, with a single one for a second name that also waits as `shared`.
+
+    Both ask whether to publish a new public host. The digest of `shared` covers the host's access,
+    so it serves for both, and one that an earlier release has printed stays valid.
+    """
+    shared = {change.subject.id for change in changes if change.verdict is Verdict.SHARED}
+    bypasses = {
+        change.subject.id: change
+        for change in changes
+        if change.subject.id in shared and _only_bypasses_login(change)
+    }
+    merged = []
+    for change in changes:
+        bypass = bypasses.get(change.subject.id)
+        if bypass and change.verdict is Verdict.SHARED:
+            merged.append(replace(change, reason=f"{change.reason}. Besides, {bypass.reason}"))
+        elif change is not bypass:
+            merged.append(change)
+    return merged
+
+
+def _only_bypasses_login(change: GuardedChange) -> bool:
+    """Say whether a change is about a second name that had no login or block of its own."""
+    host = change.subject
+    if not isinstance(host, HostSubject) or host.current or not host.entry.second_name_of:
+        return False
+    own = host.entry.declared
+    return change.ends_login_or_block and not own.has_login and not own.blocked

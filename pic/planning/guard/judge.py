@@ -235,6 +235,7 @@ class _Guard:
         if self._shared_host_guard:
             # Behind a proxy, a change that exposes further routes needs an approval.
             changes += self._shared_host_guard.changes
+            changes = joint_changes.merge_second_names(changes)
         if request.settings.take_over:
             from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
 

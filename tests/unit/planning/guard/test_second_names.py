@@ -228,3 +228,23 @@ def test_namespace_and_backend_are_those_of_the_route(way, old_route):
         stack.up(acknowledge=digest)
         assert stack.route(NEW)[0] == "open"
         assert NEW not in [held["host"] for held in stack.diff()["held"]]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("other_route", ["stays", "goes"])
+def test_a_second_name_that_exposes_another_route_needs_one_approval(other_route):
+    with controllers.stack_with_traefik() as stack:
+        stack.exposed()
+        assert stack.up() == 0
+        dashboard.edit(stack.server, controllers.HOST, "password", value=True)
+        stack.exposed("red/alias", NEW)
+        stack.ingress("red/admin2", NEW)
+        assert stack.up() == 8
+        if other_route == "goes":
+            stack.site.delete("Ingress", "red", "admin2")
+
+        [held] = stack.diff()["held"]
+
+        assert (controllers.HOST in held["reason"], stack.route(NEW)) == (True, None)
+        assert [stack.up(acknowledge=held["digest"]), stack.up()] == [0, 0]
+        assert stack.route(NEW)[0] == "open"
