@@ -345,3 +345,14 @@ def test_a_host_has_the_asked_list_its_last_one_or_the_approved_one_with_denials
         if door.rules == asked and run.code == 0:
             approved = asked
             assert admitted(door) <= admitted(OPEN.but(rules=in_pangolin(sources["gateway"] or ())))
+
+
+@pytest.mark.parametrize("rules", [ONLY, ("deny country-is-not DE",)])
+def test_the_countries_of_a_gateway_do_not_publish_a_route_for_the_lan(stack, rules):
+    lan = {"action": "Allow", "principal": {"clientCIDRs": ["10.0.0.0/8"]}}
+    stack.route()
+    stack.policy(authorization={"defaultAction": "Deny", "rules": [lan]})
+    stack.gateway(rules=text(rules))
+
+    assert stack.up().warnings(HOST, "AllowListBypassed")
+    assert not stack.gets_in(country="DE")

@@ -307,3 +307,16 @@ def test_the_requirement_replaces_the_login_of_another_controller(lab):
 
     assert (run.code, observe(lab)) == (0, "protected")
     assert "ForeignProtection" not in run.out + run.err
+
+
+@pytest.mark.parametrize(
+    "login",
+    [
+        {"nginx.ingress.kubernetes.io/auth-url": "https://auth.example.org/"},
+        {"ingress.pomerium.io/allow_any_authenticated_user": "true"},
+    ],
+)
+def test_a_list_of_countries_does_not_replace_such_a_login(lab, login):
+    deploy(lab, bare=login, rules=COUNTRIES)
+
+    assert observe(lab) == "absent"

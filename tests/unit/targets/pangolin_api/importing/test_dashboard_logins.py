@@ -1,5 +1,7 @@
 """Tests what an import proposes for a host whose only login stays in the dashboard."""
 
+import re
+
 import pytest
 
 from tests.histories import dashboard
@@ -122,3 +124,26 @@ def test_the_login_stands_in_for_one_that_the_proxy_does_not_apply(lab):
     lab.resource("a", CONTROLLER, password=True)
 
     check_equal_move(lab, lab.proposed())
+
+
+@pytest.mark.parametrize("is_pruned", [True, False], ids=["rename", "second name"])
+@pytest.mark.parametrize("is_of_0_5", [True, False], ids=["sso false", "require-login"])
+def test_another_name_in_the_manifest_is_not_published(lab, is_of_0_5, is_pruned):
+    lab.resource("a", WEB, password=True)
+    lab.resource("c", WEB)
+    manifests = lab.imported("--output", "yaml").out
+    assert lab.move().code == 0
+    if is_of_0_5:
+        manifests, count = re.subn("require-login: .*", 'sso: "false"', manifests)
+        assert count == 1
+        lab.apply(manifests)
+        lab.deploy()
+
+    lab.apply(manifests.replace("a.example.com", "b.example.com"))
+    if is_pruned:
+        lab.delete("Ingress", "red", "pangolin-a.example.com")
+    result = lab.deploy()
+
+    assert list_doors(lab, ["b.example.com"]) == []
+    assert ("b.example.com" in result.held) == is_of_0_5
+    assert [door.blocked for door in list_doors(lab, ["a.example.com"])] == [is_pruned]
