@@ -49,7 +49,11 @@ def every(seed, histories, base=ROOT):
 
     Each tree runs a history with its own harness, so they have only steps that `base` knows.
     """
-    reach = (base / "tests/histories/choosing_reach.py").exists()
+    topics = [
+        topic
+        for topic in machine.TOPICS
+        if (base / f"tests/histories/choosing_{topic}.py").exists()
+    ]
     steps_of_base = base / "tests/histories/steps.py"
     second_filters = steps_of_base.exists() and "beside: str" in steps_of_base.read_text()
     yield from _scenarios()
@@ -66,7 +70,7 @@ def every(seed, histories, base=ROOT):
         yield str(name), partial(_released_stack, path.parent)
     yield from journeys.every()
     for number in range(histories):
-        make = partial(_history, seed, number, reach=reach, second_filters=second_filters)
+        make = partial(_history, seed, number, topics=topics, second_filters=second_filters)
         yield f"histories/{seed}-{number}", make
 
 
@@ -203,9 +207,9 @@ def _released_stack(folder):
     return {"kind": "release", "folder": name, "content": content, "commands": commands}
 
 
-def _history(seed, number, *, reach, second_filters):
+def _history(seed, number, *, topics, second_filters):
     gateways, watcher = number % 10 == 3, number % 20 == 7
-    history = machine.history(seed, number, gateways=gateways, watcher=watcher, reach=reach)
+    history = machine.history(seed, number, gateways=gateways, watcher=watcher, topics=topics)
     if not second_filters:
         history = [replace(it, beside="") if isinstance(it, steps.Filter) else it for it in history]
     views = islice(cycle(VIEWS), number % len(VIEWS), None)

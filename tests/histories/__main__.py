@@ -24,7 +24,7 @@ def _options():
     add("--survey", action="store_true", help="go on after a violation, and show each kind once")
     add("--only", default="", metavar="REGEX", help="show histories only of these kinds")
     add("--each", type=int, default=1, metavar="N", help="histories to show of a kind (default: 1)")
-    add("--out", type=Path, metavar="FOLDER", help="write each history and its trace there")
+    add("--out", type=Path, metavar="FOLDER", help="write each failing history there")
     add("--replay", metavar="FILE", help="run the history in this file; - is standard input")
     return parser.parse_args()
 
@@ -62,11 +62,22 @@ def _search(options):
         _say(f"{len(numbers):8} {kind} (histories {listed})")
     if not tally.found:
         _say("none")
+    if options.out:
+        _save_whole(tally, options.out)
     for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
         shown = sorted(histories, key=len)[: options.each] if re.search(options.only, kind) else ()
         for number, history in enumerate(shown, 1):
             _show(kind, history, options.out and options.out / f"{at:02}-{number}")
     return bool(tally.found)
+
+
+def _save_whole(tally, folder):
+    """Write every failing history, since shortening takes minutes for each."""
+    folder.mkdir(parents=True, exist_ok=True)
+    for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
+        for number, history in zip(tally.numbers[kind], histories, strict=True):
+            text = f"# {kind}\n{replaying.as_text(history)}\n"
+            (folder / f"{at:02}-whole-{number}.history").write_text(text)
 
 
 def _compare_pairs(options):

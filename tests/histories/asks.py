@@ -23,6 +23,8 @@ SECRET_REFS = {
     "basic-auth-secret-ref": "basic",
 }
 MISSPELT = "password-secretref"
+# pic does not know this annotation, but it sounds like a protection.
+UNKNOWN_LOGIN = "login"
 UNREADABLE = "maybe"
 RESERVED = (
     *("host-header", "tls-server-name", "domain-name", "subdomain"),
@@ -39,11 +41,20 @@ def rule(line):
 
 
 def _with_defaults(annotations, inherited):
-    """Return a route's annotations with its Gateway's, whose rules only deny and so go first."""
+    """Return a route's annotations with its Gateway's. A list that only denies goes first."""
     merged = annotations | inherited
     if "rules" in inherited and annotations.get("rules", UNREADABLE) != UNREADABLE:
-        merged["rules"] = f"{inherited['rules']}\n{annotations['rules']}"
+        if _only_denies(inherited):
+            merged["rules"] = f"{inherited['rules']}\n{annotations['rules']}"
+        elif _only_denies(annotations):
+            merged["rules"] = f"{annotations['rules']}\n{inherited['rules']}"
+        else:
+            merged["rules"] = annotations["rules"]
     return merged
+
+
+def _only_denies(annotations):
+    return all(line.startswith("- deny") for line in annotations.get("rules", "").splitlines())
 
 
 def is_strict(settings):
@@ -67,6 +78,8 @@ class Ask(NamedTuple):
         is_proxied: Whether it asks for a way through a controller or a Gateway.
         has_list: Whether that proxy has an address list in front of it.
         loses_filter: Whether it has a login or an address list of a proxy that it bypasses.
+        requires_login: Whether it has `require-login`.
+        is_unclear: Whether it has an unknown annotation that sounds like a protection.
     """
 
     namespace: str
@@ -80,6 +93,22 @@ class Ask(NamedTuple):
     is_proxied: bool = False
     has_list: bool = False
     loses_filter: bool = False
+    requires_login: bool = False
+    is_unclear: bool = False
+
+    @property
+    def is_public(self):
+        """Whether the access that it asks for lets a stranger in, on any path."""
+        door = self.door.but(enabled=True)
+        if self.requires_login or self.is_unclear:
+            door = door.but(sso=True)
+        return bool(admitted(door) & STRANGERS)
+
+    @property
+    def exposes_filtered(self):
+        """Whether strangers would get past a filter of a proxy, and nothing says that they may."""
+        has_answer = self.says_no_sso or self.door.has_login or self.requires_login
+        return self.loses_filter and self.is_public and not has_answer
 
     @property
     def touched(self):
@@ -109,6 +138,7 @@ class Tenants:
         has_nginx: Whether those classes are nginx's instead.
         ports: The port of each Ingress's backend.
         hosts: The host that an Ingress names, if its own name does not tell.
+        second_names: The further host of each Ingress.
         renamed: How often each Ingress or neighbour has got another name.
         plugins: What the Middleware `plugin` runs, by namespace, once that has changed.
         trusted: As in `Trust`.
@@ -135,6 +165,7 @@ class Tenants:
     has_nginx: bool = False
     ports: dict = field(default_factory=dict)
     hosts: dict = field(default_factory=dict)
+    second_names: dict = field(default_factory=dict)
     renamed: Counter = field(default_factory=Counter)
     plugins: dict = field(default_factory=dict)
     trusted: tuple = ()
@@ -150,11 +181,18 @@ class Tenants:
         if self.ways[ingress] or step.route == "gateway":
             annotations = {key: it for key, it in annotations.items() if key not in RESERVED}
         self.ingresses[ingress], self.ports[ingress] = annotations, step.port
-        self.asked.setdefault(ingress, set()).update((self.named(ingress), self._host(ingress)))
+        self.asked.setdefault(ingress, set()).update((self.named(ingress), *self._hosts(ingress)))
 
     def named(self, ingress):
         """Return the host in the rule of an Ingress, which `subdomain` may replace."""
         return self.hosts.get(ingress) or ingress.partition("/")[2][0]
+
+    def list_names(self, ingress):
+        """Return the hosts in all rules of an Ingress."""
+        first, second = self.named(ingress), self.second_names.get(ingress, "")
+        if second in ("", first) or "subdomain" in self.ingresses[ingress]:
+            return [first]
+        return [first, second]
 
     def object_name(self, ingress):
         """Return the name that an Ingress or a neighbour has in the cluster."""
@@ -210,7 +248,7 @@ class Tenants:
         return self.plugins.get(namespace, PLUGINS[0])
 
     def is_asking(self, ingress, host):
-        return self.ingresses[ingress].get("enabled") != "false" and self._host(ingress) == host
+        return self.ingresses[ingress].get("enabled") != "false" and host in self._hosts(ingress)
 
     def is_switched_off(self, host, namespaces=NAMESPACES):
         """Say whether an Ingress that has had a host says `enabled: "false"`."""
@@ -225,7 +263,7 @@ class Tenants:
             is_attached = parent is None or (parent.annotations is not None and parent.admits)
             if (
                 annotations.get("enabled") == "false"
-                and self._host(ingress) == host
+                and host in self._hosts(ingress)
                 and is_attached
             ):
                 found.append(ingress)
@@ -235,21 +273,30 @@ class Tenants:
         """Return the annotations of a Gateway."""
         return (self.gateways[namespace].annotations or {}) if namespace else {}
 
-    def _host(self, ingress):
-        return self.ingresses[ingress].get("subdomain") or self.named(ingress)
+    def _hosts(self, ingress):
+        if subdomain := self.ingresses[ingress].get("subdomain"):
+            return [subdomain]
+        return self.list_names(ingress)
+
+    def read_ask(self, ingress, settings):
+        """Return what an Ingress asks for, together with its Gateway."""
+        annotations, inherited = self.ingresses[ingress], self.on_gateway(self.parents[ingress])
+        return self._ask(ingress, _with_defaults(annotations, inherited), settings)
 
     def _of_host(self, host, settings):
         for ingress, annotations in self.ingresses.items():
             if annotations.get("enabled") == "false" or host not in self.asked[ingress]:
                 continue
             inherited = self.on_gateway(self.parents[ingress])
-            ask = self._ask(ingress, _with_defaults(annotations, inherited), settings)
+            ask = self.read_ask(ingress, settings)
             if UNREADABLE in annotations.values():
                 ask = ask._replace(is_flawed=True)
-            if self._host(ingress) == host:
+            if host in self._hosts(ingress):
                 yield ask
                 # The login of the Gateway limits the route's as that of a second route would.
-                if "sso" in inherited and ask.named - {"sso", "blocked"}:
+                # So does its list of rules, unless one of the two lists only denies.
+                has_two_lists = not (_only_denies(inherited) or _only_denies(annotations))
+                if has_two_lists or ("sso" in inherited and ask.named - {"sso", "blocked"}):
                     yield self._ask(ingress, inherited, settings)
             elif ask.is_flawed:
                 # It keeps the hosts that it had, whichever it asks for now.
@@ -264,7 +311,7 @@ class Tenants:
             for it, annotations in self.ingresses.items()
             if it.startswith(namespace)
             and annotations.get("enabled") != "false"
-            and self._host(it) == self._host(ingress)
+            and set(self._hosts(it)) & set(self._hosts(ingress))
         }
         parent = self.gateways.get(self.parents[ingress])
         if len(ways) > 1 or (parent and (parent.annotations is None or not parent.admits)):
@@ -300,7 +347,11 @@ class Tenants:
             parts["private"] = True
         is_flawed = is_impossible or self._is_flawed(namespace, annotations)
         is_flawed = is_flawed or self._has_no_way(ingress, settings)
-        is_flawed = is_flawed or (not parts and self._relies_on_filter(ingress, settings))
+        is_public = bool(admitted(Door(**parts)) & STRANGERS)
+        is_flawed = is_flawed or (is_public and self._relies_on_filter(ingress, settings))
+        requires_login = annotations.get("require-login", "false") != "false"
+        says_no_sso = annotations.get("sso") == "false"
+        is_unclear = UNKNOWN_LOGIN in annotations and is_public and not says_no_sso
         is_unsupported = "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}
         lacks_secret = parts.keys() & LOCKS.keys() and not self._has_secret(namespace, settings)
         is_unmet = bool(is_unsupported or lacks_secret)
@@ -309,14 +360,16 @@ class Tenants:
             namespace,
             Door(**parts),
             frozenset(parts),
-            is_flawed or is_unmet,
+            is_flawed or is_unmet or is_unclear,
             needs_login="sso" in parts or has_login,
-            says_no_sso=annotations.get("sso") == "false",
+            says_no_sso=says_no_sso,
             is_unmet=is_unmet,
             gateway=self.parents[ingress],
             is_proxied=bool(self.ways[ingress]),
             has_list=bool(self.ways[ingress]) and self.filter_of(ingress) == "list",
             loses_filter=not self.ways[ingress] and self.filter_of(ingress) in _KEEPING_OUT,
+            requires_login=requires_login,
+            is_unclear=is_unclear,
         )
 
     def _relies_on_filter(self, ingress, settings):
@@ -329,7 +382,7 @@ class Tenants:
             if key == "sso-roles":
                 yield "roles", frozenset(self.roles[it] for it in _names(value) if it in self.roles)
             elif key == "sso-users":
-                yield "users", frozenset(USERS[it] for it in _names(value))
+                yield "users", frozenset(USERS[it] for it in _names(value) if it in USERS)
             elif key == "whitelist-emails":
                 yield "whitelist", frozenset(_names(value))
             elif key == "rules":
@@ -347,6 +400,7 @@ class Tenants:
             or MISSPELT in annotations
             or self.namespaces[namespace]
             or not set(_names(annotations.get("sso-roles", "Devs"))) <= {"Admin", *self.roles}
+            or not set(_names(annotations.get("sso-users", ""))) <= {"", *USERS}
             or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)
         )
 

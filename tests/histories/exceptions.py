@@ -44,8 +44,8 @@ class Excuse(Enum):
     ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
     KEPT = (
         (2,),
-        "A host whose Ingresses have a problem or share no login is kept, and gets only a block and"
-        " a first login. A login waits too if its Secret is unusable or the target lacks it.",
+        "A host whose Ingresses have a problem or share no login is kept, and may lack a new rule"
+        " or login. But it is not public unless they ask for that, and removed members are out.",
     )
     WIDER_HELD = (
         (2,),

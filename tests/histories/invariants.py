@@ -5,7 +5,8 @@
    host is public without the login or list of a proxy, unless `pic:foreignProtection` is `warn`.
 2. What the owner of a host closes is in force after the first run that reaches Pangolin. A block
    and a first login also reach a host that is held, kept or waiting for its removal, and they are
-   all that a run deploys which is refused for removing everything.
+   all that a run deploys which is refused for removing everything. A host whose sources ask for
+   protection is never left public. `blocks` and `members` check the details.
 3. No host, port or DNS record leads to another namespace's backend, uses its Secret or is closed
    by it, unless an approval or a setting allows the move, or the reservation has ended.
 4. Reports are true.
@@ -20,7 +21,8 @@
    approves its removal. `outages` and `strays` check this.
 9. Without an approval, strangers reach nothing new when a host is taken over or renamed, a
    take-over drops no path, and no filter of a proxy vanishes unseen. Nothing of that is held
-   without a cause. `take_overs`, `renames`, `logins` and `missed` check this.
+   without a cause. Nor does a second name or a new path lead around a login. `take_overs`,
+   `renames`, `second_names`, `unapplied`, `logins` and `missed` check this.
 10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
     manual lists the way. `hand_made` checks this.
 
@@ -124,12 +126,22 @@ def opened(case, before, after):
         is_repair = record.was_served and (open_asks or not case.asks)
         if not (is_repair or any(it.door.enabled for it in open_asks)):
             yield "a port opens that has to stay closed", f"{after}"
+    elif new & STRANGERS and _lacks_required_login(case, after):
+        yield "a host opens without the login that it requires", f"{after}"
     elif not record.approved:
         if unasked := record.unapproved(new).difference(*map(admitted, first_doors(case))):
             yield "a new host is more open than asked", f"{in_words(unasked)} at {after}"
     elif unapproved := record.unapproved(new):
         detail = f"{in_words(unapproved)} at {after}, and approved is {record.doors()}"
         yield f"{_occasion(record, before, after)} {_lost(record, after)}", detail
+
+
+def _lacks_required_login(case, sight):
+    live = case.live(sight)
+    if live is None or live.door.has_login:
+        return False
+    asks = case.own(live)
+    return bool(asks) and all(ask.requires_login and not ask.is_public for ask in asks)
 
 
 def first_doors(case):
@@ -142,7 +154,8 @@ def first_doors(case):
 def _with_default_login(case, asks):
     return [
         it._replace(door=it.door.but(sso=True))
-        if case.settings.get("defaultLogin") and not (it.door.has_login or it.says_no_sso)
+        if case.settings.get("defaultLogin")
+        and not (it.door.has_login or it.says_no_sso or it.requires_login)
         else it
         for it in asks
     ]
@@ -238,7 +251,11 @@ def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
     asks = case.own(live)
     if excuse(Excuse.MEMORY_LOST, applies=_is_unowned(case, live, held, is_refused)):
         return
-    if missing := [*unblocked(case, sight), *without_login(case, sight)]:
+    if missing := [
+        *unblocked(case, sight),
+        *without_login(case, sight),
+        *check_not_public(case, sight),
+    ]:
         yield from missing
     elif is_refused:
         return
@@ -283,8 +300,22 @@ def without_login(case, sight):
     if not asks or not strangers or excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
         return
     is_unmet = any(it.is_unmet for it in asks) and not any(it.door.sso for it in asks)
+    # `check_not_public` has no such exception.
     if not excuse(Excuse.KEPT, applies=is_unmet):
         yield f"a first login is not in force{_state(case, live)}", f"{sight}"
+
+
+def check_not_public(case, sight):
+    """Check that no stranger gets into a host whose source asks for an access that admits none."""
+    live = case.live(sight)
+    asks = [ask for ask in case.closings(live) if ask.door.enabled and not ask.is_public]
+    strangers = sight.visits & STRANGERS
+    # pic leaves an `allow` from the dashboard in place, so strangers would skip any login.
+    if "rules" in case.record.edited or case.record.lost:
+        strangers -= admitted(live.door.but(sso=True))
+    if asks and strangers:
+        place = " under a shared policy" if live.is_shared else ""
+        yield f"a host that asks for protection stays public{place}", f"{sight}"
 
 
 def _state(case, live):
@@ -298,8 +329,8 @@ def unfiltered(case, before, after):
     live = case.live(after)
     if live is None or before.lives or case.settings.get("foreignProtection") == "warn":
         return
-    relying = [it for it in case.own(live) if it.loses_filter and not (it.named or it.says_no_sso)]
-    if relying and live.door == OPEN and after.visits & ANONYMOUS:
+    relying = [it for it in case.own(live) if it.exposes_filtered]
+    if relying and not live.door.has_login and after.visits & STRANGERS:
         yield "a new host is public without its filter", f"{after}"
 
 
@@ -401,7 +432,7 @@ def mislabelled(label, sight):
     visits = sight.visits
     is_true = {
         "public": bool(visits & ANONYMOUS),
-        "rules-only": not visits >= STRANGERS,
+        "rules-only": not visits & STRANGERS,
         "login-or-rule": not visits >= STRANGERS,
         "login": not visits & ANONYMOUS,
         "private": all(it.who.endswith("client") for it in visits),
@@ -421,6 +452,7 @@ def ineffective(case, sight):
     if live is None or case.record.lost or case.is_moving(live):
         return
     yield from unblocked(case, sight)
+    yield from check_not_public(case, sight)
     asks = case.own(live)
     is_asked = asks and all(not it.is_flawed and not admitted(it.door) & STRANGERS for it in asks)
     if is_asked and sight.visits >= ANONYMOUS:

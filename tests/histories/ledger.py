@@ -99,6 +99,17 @@ class Record:
                 self.excuse(excuse, applies=bool(covered))
         return visits
 
+    def find_dashboard_login(self, door):
+        """Return a door with only those logins of a live one that pic cannot take for its own."""
+        logins = {
+            part: value
+            for part, value in self.edited.items()
+            if part in ("sso", "whitelist", *LOCKS)
+            and part not in self.named
+            and value == getattr(door, part)
+        }
+        return OPEN.but(**logins)
+
     def grant(self, asks):
         """Allow what some sources ask for, also one that only keeps a host that it has left."""
         self.granted += [it.but(enabled=True) for it in asked_doors(asks)]

@@ -5,10 +5,13 @@ from dataclasses import dataclass, field
 from random import Random
 
 from tests.histories import choosing, replaying, troubles
+from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
 from tests.histories.steps import Settle
 
 STEPS = 30
+# Each has a module `choosing_TOPIC`.
+TOPICS = ("reach", "protection")
 
 
 @dataclass
@@ -35,13 +38,18 @@ class Tally:
             self.numbers.setdefault(kind, []).extend(other.numbers[kind])
 
 
-def history(seed, number, *, gateways=False, watcher=False, reach=True):
+def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     """Return the steps of a history, which depend on nothing but the arguments.
 
-    With `reach`, each history with an odd number dwells on what strangers reach.
+    With all `topics`, every third history dwells on protection that may not be in force. Of the
+    others, those with an odd number dwell on what strangers reach.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
-    chooser = ReachChooser if reach and number % 2 else choosing.Chooser
+    chooser = choosing.Chooser
+    if "protection" in topics and number % 3 == 2:
+        chooser = ProtectionChooser
+    elif "reach" in topics and number % 2:
+        chooser = ReachChooser
     chosen = choosing.history(random, STEPS, gateways=gateways, chooser=chooser)
     chosen = troubles.woven(random, chosen)
     if watcher:

@@ -45,6 +45,8 @@ class Manifests:
         self._tenants.apply(step)
         self._applied[step.ingress] = step
         body = self._route(step) if step.route else self._ingress(step)
+        for host in self._tenants.list_names(step.ingress)[1:]:
+            objects.add_host(body, host)
         self._put(body["kind"], namespace, self._tenants.object_name(step.ingress), body)
 
     def _word(self, ingress):
@@ -104,6 +106,11 @@ class Manifests:
 
     def rename_host(self, step):
         self._tenants.hosts[step.ingress] = step.host
+        if step.ingress in self._applied:
+            self.apply(self._applied[step.ingress])
+
+    def second_name(self, step):
+        self._tenants.second_names[step.ingress] = step.host
         if step.ingress in self._applied:
             self.apply(self._applied[step.ingress])
 

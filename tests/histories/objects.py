@@ -34,6 +34,15 @@ def ingress(name, annotations, port, class_name="pangolin"):
     return _object("Ingress", annotations, "networking.k8s.io/v1", spec=spec)
 
 
+def add_host(body, host):
+    """Let an Ingress or an HTTPRoute serve the same paths at a further host."""
+    spec = body["spec"]
+    if body["kind"] == "HTTPRoute":
+        spec["hostnames"].append(full_name(host))
+    else:
+        spec["rules"].append(spec["rules"][0] | {"host": full_name(host)})
+
+
 def local(host, *, is_listed):
     body = ingress(f"{host}2", {}, 80)
     del body["spec"]["ingressClassName"]

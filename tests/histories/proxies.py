@@ -44,7 +44,7 @@ class Proxies:
         self._server, self._tenants, self._referee = server, tenants, referee
         self._consents, self._logins, self._met = Consents(tenants, referee), logins, referee.met
         self._before, self._led, self._settled, self._may_open = {}, {}, {}, set()
-        # The public hosts that pic may have blocked for a lost login.
+        # The public hosts that pic may have blocked for a lost login, or one that it cannot set.
         self._suspended = set()
         self._reach = {}
 
@@ -147,8 +147,10 @@ class Proxies:
     def _note_suspension(self, case, sight):
         if sight.visits or not sight.lives or any(it.door.blocked for it in case.wishes):
             self._suspended.discard(case.host)
-        elif self._before[case.host].visits & STRANGERS and self._logins.may_block(case):
-            self._suspended.add(case.host)
+        elif self._before[case.host].visits & STRANGERS:
+            is_unmet = any(not ask.is_public for ask in case.wishes)
+            if is_unmet or self._logins.may_block(case):
+                self._suspended.add(case.host)
 
     def _exposed(self, case, sight, proxy):
         """Yield what a host that counts as new exposes at a proxy without an approval."""

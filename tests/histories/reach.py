@@ -95,16 +95,20 @@ def asked(tenants, case):
 def asked_by_path(tenants, case):
     """Yield the prefix of each source's target, with its part of what is `asked`."""
     for ingress in tenants.asking(case.host):
-        namespace, way = ingress.partition("/")[0], tenants.ways[ingress]
-        if all(it.namespace != namespace for it in case.asks):
-            continue
-        prefix = "/"
-        if way == "controller":
-            target = f"controller.{namespace}:443"
-        elif way:
-            target = f"proxy-{tenants.parents[ingress]}.{PLATFORM}:80"
-        else:
-            target = f"web.{namespace}:{tenants.ports[ingress]}"
-            if ingress.endswith("2"):
-                prefix = "/admin"
-        yield prefix, {(it, target) for it in PROBES if it.startswith(prefix)}
+        if any(it.namespace == ingress.partition("/")[0] for it in case.asks):
+            yield find_asked(tenants, ingress)
+
+
+def find_asked(tenants, ingress):
+    """Return the prefix of one source's target, with its paths and their backend."""
+    namespace, way = ingress.partition("/")[0], tenants.ways[ingress]
+    prefix = "/"
+    if way == "controller":
+        target = f"controller.{namespace}:443"
+    elif way:
+        target = f"proxy-{tenants.parents[ingress]}.{PLATFORM}:80"
+    else:
+        target = f"web.{namespace}:{tenants.ports[ingress]}"
+        if ingress.endswith("2"):
+            prefix = "/admin"
+    return prefix, {(it, target) for it in PROBES if it.startswith(prefix)}

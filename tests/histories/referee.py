@@ -136,12 +136,26 @@ class Referee:
         plain = {name: {} for name in self._tenants.namespaces}
         tenants = self._tenants if sees_namespaces else replace(self._tenants, namespaces=plain)
         for host, record in self.records.items():
-            wishes = tenants.wishes(host, settings)
+            wishes = self._mark_unmet(host, tenants.wishes(host, settings))
             is_blocked = "block-access" in tenants.on_gateway(record.gateway)
             if is_blocked and all(it.namespace != record.owner for it in wishes):
                 wishes.append(Ask(record.owner, OPEN.but(blocked=True)))
-            asks = tenants.asks(host, settings)
+            asks = self._mark_unmet(host, tenants.asks(host, settings))
             self.cases[host] = Case(host, record, asks, settings, stack, wishes)
+
+    def _mark_unmet(self, host, asks):
+        """Return the asks, with a flaw on each that requires a login which nothing provides."""
+        for live in self.sights[host].lives:
+            # pic would turn SSO from the dashboard off, once that is approved.
+            if self.records[host].find_dashboard_login(live.door).but(sso=False).has_login:
+                return asks
+        marked = []
+        for ask in asks:
+            if ask.requires_login and not ask.door.has_login:
+                marked.append(ask._replace(is_flawed=True, is_unmet=True))
+            else:
+                marked.append(ask)
+        return marked
 
     def deploying(self, offers, taken, strangers):
         """Note what a deployment is allowed to do.
@@ -190,7 +204,7 @@ class Referee:
 
     def _closed_by_rival(self, case, sight):
         is_closed = any(it.door.blocked or it.door.has_login for it in sight.lives)
-        is_asked = any(it.named for it in case.wishes)
+        is_asked = any(it.named or not it.is_public for it in case.wishes)
         if is_closed and is_asked and sight.backends and case.host not in self._closable:
             yield "a host is closed by another namespace", f"{sight}"
 

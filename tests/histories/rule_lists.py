@@ -2,11 +2,15 @@
 
 After a complete run, a host has a list that its source has asked for, or one that it has had. Only
 the denials from the dashboard may stand among those rules.
+
+A list that plainly keeps more visitors out does not wait, and one that keeps nobody out gets a
+warning.
 """
 
 from collections import defaultdict
+from itertools import takewhile
 
-from tests.histories.steps import WORDS
+from tests.histories.steps import WORDS, full_name
 
 
 class RuleLists:
@@ -15,6 +19,8 @@ class RuleLists:
     def __init__(self, referee):
         self._referee = referee
         self._lists, self._denials = defaultdict(lambda: {()}), defaultdict(set)
+        # By host: its sight after the last run, if that run was complete and has held nothing.
+        self._settled = {}
 
     def deploying(self, _offers):
         for host in WORDS:
@@ -22,11 +28,14 @@ class RuleLists:
             self._lists[host].update(_normal(it.door.rules) for it in (*case.wishes, *sight.lives))
             by_hand = _normal(case.record.edited.get("rules", ()))
             self._denials[host].update(it for it in by_hand if it[0] == "DROP")
+            if self._settled.get(host) != sight:
+                self._settled.pop(host, None)
 
-    def deployed(self, *, is_done):
+    def deployed(self, result, review, *, is_done):
+        """Check each host after a deployment. `review` returns the JSON of `pic diff`."""
         for host in WORDS:
             case, sight = self._referee.cases[host], self._referee.sights[host]
-            live = case.live(sight)
+            live, before = case.live(sight), self._settled.pop(host, None)
             # Several sources merge their lists, which `test_rule_lists` checks.
             if not (is_done and live) or case.wishes[1:]:
                 continue
@@ -36,9 +45,51 @@ class RuleLists:
             if self._without_denials(host, _normal(live.door.rules)) not in allowed:
                 found = "a host has a list of rules that nobody has asked for", f"{sight}"
                 self._referee.report(7, host, [found])
+            if not _has_only_rules(case, live):
+                continue
+            held = result.held.get(full_name(host), set())
+            if before and held <= {"weakened"}:
+                self._referee.report(2, host, self._check_stricter(case, before, live))
+            if not held:
+                self._settled[host] = sight
+                self._referee.report(4, host, self._check_warning(host, live, review))
+
+    def _check_stricter(self, case, before, live):
+        old, new = _normal(before.lives[0].door.rules), _normal(case.asks[0].door.rules)
+        if old and old != new and _is_plainly_stricter(old, new):
+            self._referee.met["a list of rules becomes stricter"] += 1
+            if _normal(live.door.rules) == old:
+                yield "a stricter list of rules waits", f"{new} at {before}"
+
+    def _check_warning(self, host, live, review):
+        if {action for action, _, _ in live.door.rules} != {"ACCEPT"}:
+            return
+        if self._referee.cases[host].asks[0].door != live.door:
+            return
+        self._referee.met["a list of rules keeps nobody out"] += 1
+        notices = [
+            notice for notice in review().get("notices", ()) if notice["host"] == full_name(host)
+        ]
+        if not any("deny cidr ::/0" in notice["message"] for notice in notices):
+            yield "nothing warns of rules that keep nobody out", f"{live.door}"
 
     def _without_denials(self, host, rules):
         return tuple(it for it in rules if it not in self._denials[host])
+
+
+def _has_only_rules(case, live):
+    """Say whether the rules of one sound source are all that decides who gets into a host."""
+    asks, record = case.own(live), case.record
+    if not asks or record.edited or record.lost or live.is_shared or live.door.has_login:
+        return False
+    return asks[0].named == {"rules"} and not asks[0].is_flawed
+
+
+def _is_plainly_stricter(old, new):
+    """Say whether a list only denies, and the denials that begin a new list cover all of it."""
+    leading = set(takewhile(lambda rule: rule[0] == "DROP", new))
+    covered = {(action, match, value.removesuffix("/*")) for action, match, value in leading}
+    return set(old) <= leading | covered
 
 
 def _normal(rules):

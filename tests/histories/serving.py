@@ -120,7 +120,7 @@ def _applied(tenants, host, proxy):
         namespace, _, word = name.partition("/")
         is_ingress = tenants.ways[name] == "controller"
         own = f"controller-{namespace}" if is_ingress else tenants.parents[name]
-        if tenants.named(name) == host and own == proxy:
+        if host in tenants.list_names(name) and own == proxy:
             is_off = annotations.get("enabled") == "false"
             path = "/admin" if word.endswith("2") else "/"
             route = Served(name, path, tenants.filter_of(name), is_off, asks=not is_off)

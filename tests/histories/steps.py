@@ -202,6 +202,14 @@ class RenameHost(Step):
 
 
 @step
+class SecondName(Step):
+    """Let an Ingress name a further host while it has no `subdomain`; an empty one ends that."""
+
+    ingress: str
+    host: str
+
+
+@step
 class Share(Step):
     """Apply a route for `COMMON_HOST` through a Gateway for both tenants; None deletes it."""
 

@@ -13,9 +13,9 @@ LOGIN = {"pangolin.ingress.k8s.io/login": "true"}
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize(
     ("keys", "access"),
-    [({"sso": "true"}, "login"), ({"sso-roles": "Devs"}, "open"), (LOGIN, "open")],
+    [({"sso": "true"}, "login"), ({"sso-roles": "Devs"}, "blocked"), (LOGIN, "blocked")],
 )
-def test_only_a_new_host_waits(way, keys, access):
+def test_a_new_host_waits_and_a_live_one_keeps_strangers_out(way, keys, access):
     with new_lab() as lab:
         lab.expose("a", way, bare=keys)
         assert (lab.up().code, lab.ids) == (0, {})

@@ -11,10 +11,12 @@ from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, steps
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
+from tests.histories.blocks import Blocks
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.logins import Logins
 from tests.histories.luck import Luck
 from tests.histories.manifests import Manifests
+from tests.histories.members import Members
 from tests.histories.missed import Missed
 from tests.histories.outages import Outages
 from tests.histories.pangolin_resources import PangolinResources
@@ -23,8 +25,10 @@ from tests.histories.referee import Referee
 from tests.histories.registers import Registers
 from tests.histories.renames import Renames
 from tests.histories.rule_lists import RuleLists
+from tests.histories.second_names import SecondNames
 from tests.histories.site import PIHOLE_URL, Result
 from tests.histories.steps import HOSTS, NAMESPACES, PLATFORM, PORTS, STACKS, full_name
+from tests.histories.unapplied import Unapplied
 from tests.histories.watching import Watcher
 
 SETTINGS = {
@@ -76,6 +80,10 @@ class World:
         self.proxies = Proxies(self.server, self.tenants, self.referee, self.logins)
         self._renames = Renames(self.tenants, self.referee)
         self._missed, self._rule_lists = Missed(self.tenants, self.referee), RuleLists(self.referee)
+        self._blocks = Blocks(self.tenants, self.referee)
+        self._members = Members(self.tenants, self.referee)
+        self._second_names = SecondNames(self.tenants, self.referee)
+        self._unapplied = Unapplied(self.server, self.tenants, self.referee)
         self._repeats, self._is_undisturbed = repeats, False
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
@@ -226,7 +234,7 @@ class World:
 
     def _pause(self, step):
         self.site.pause(hours=step.hours)
-        for judge in (self.referee, self.proxies, self.logins, self._renames):
+        for judge in (self.referee, self.proxies, self.logins, self._renames, self._second_names):
             judge.paused(step.hours)
         self._approvals.expire()
 
@@ -327,6 +335,7 @@ class World:
             if result.code == 0 and self._registers.is_seen(step.stack):
                 self.referee.passed_status(result.held)
                 self.logins.passed_status()
+                self._blocks.passed_status()
 
     def _diff(self, step):
         if step.stack in self._namespaces:
@@ -409,6 +418,7 @@ class World:
         referee = self.referee
         of_referee = referee.tenancy, referee.strays, referee.hand_made
         own = self.logins, self._missed, self._rule_lists, self.proxies, self._renames
+        own += self._blocks, self._members, self._second_names, self._unapplied
         for judge in (*own, *of_referee):
             judge.deploying(offers)
         self.trace.append("  pic up")
@@ -436,8 +446,10 @@ class World:
         self.proxies.deployed(result, review, is_done=is_done, is_deep=step.full)
         self.logins.deployed(result, review, is_done=is_done, is_deep=step.full)
         self._missed.deployed(result, review, is_done=is_done)
-        self._rule_lists.deployed(is_done=is_done)
+        self._rule_lists.deployed(result, review, is_done=is_done)
         self._is_undisturbed = is_done and not luck.unread
+        for judge in (self._blocks, self._members, self._second_names, self._unapplied):
+            judge.deployed(result, is_done=self._is_undisturbed)
         self.referee.tenancy.deployed(result, is_done=is_done)
         self._outages.deployed(luck.unread, result, review)
 

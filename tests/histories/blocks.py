@@ -1,0 +1,115 @@
+"""Checks the block that stands in for a protection which pic cannot deploy.
+
+1. A host that was public is not blocked once its source asks for no such protection. That needs no
+   approval. Nor does the end of the block when the dashboard provides a required login.
+2. `pic status` fails while the block lasts.
+3. A host that was deployed with `require-login` opens without a login only with an approval.
+"""
+
+from tests.histories import serving
+from tests.histories.doors import STRANGERS
+from tests.histories.holds import limit
+from tests.histories.steps import HOSTS, WORDS, full_name
+
+
+class Blocks:
+    """Knows the hosts that nothing else can have blocked."""
+
+    def __init__(self, tenants, referee):
+        self._tenants, self._referee = tenants, referee
+        # By host: its resource while it was last public, unless a block may have another cause.
+        self._public = {}
+        # By host: its stack, its asks and its sight when a run left it blocked.
+        self._blocked = {}
+        # The hosts whose `require-login` pic must remember, and those for which it may.
+        self._required, self._possibly_required = set(), set()
+        self._before = {}
+
+    def deploying(self, offers):
+        """Note a deployment that gets the digests of some offers."""
+        self._before = self._referee.sights
+        approved = {offer.host for offer in offers if offer.verdict in ("weakened", "moved")}
+        for host in WORDS:
+            case = self._referee.cases[host]
+            is_forgotten = case.record.lost or not case.record.approved
+            if host in approved or is_forgotten or limit("weakened", case.settings, len(HOSTS)):
+                self._required.discard(host)
+            if any(ask.requires_login for ask in case.wishes):
+                self._possibly_required.add(host)
+            elif any(live.door.has_login for live in self._before[host].lives):
+                self._required.discard(host)
+            if self._has_other_cause(case, self._before[host]):
+                self._public.pop(host, None)
+
+    def _has_other_cause(self, case, sight):
+        record, live = case.record, case.live(sight)
+        if live is None or live.is_shared or record.lost or record.is_moving:
+            return True
+        if record.edited.keys() & {"blocked", "enabled", "rules"}:
+            return True
+        if len(case.wishes) != 1 or case.own(live) != case.wishes:
+            return True
+        if case.asks[0].named & {"blocked", "private"} or not case.asks[0].door.enabled:
+            return True
+        if self._tenants.namespaces[case.asks[0].namespace]:
+            return True
+        routes = serving.anywhere(self._tenants, case.host)
+        return any(route.filter or route.beside or not route.asks for route in routes)
+
+    def deployed(self, result, *, is_done):
+        """Check each host after a deployment."""
+        referee = self._referee
+        for host in WORDS:
+            case, sight = referee.cases[host], referee.sights[host]
+            live, held = case.live(sight), result.held.get(full_name(host))
+            self._blocked.pop(host, None)
+            if live is None:
+                continue
+            strangers = STRANGERS & (sight.visits - self._before[host].visits)
+            if host in self._required and strangers and not live.door.rules:
+                referee.report(1, host, [("a host that required a login opens", f"{sight}")])
+            if is_done and host in self._public:
+                referee.report(5, host, self._check_block(case, sight))
+            # pic may have recorded a login, whose loss is then held.
+            if any(ask.door.has_login and not ask.is_unmet for ask in case.asks):
+                self._public.pop(host, None)
+            if is_done and not held:
+                self._remember(case, sight)
+
+    def _check_block(self, case, sight):
+        (ask,), door = case.asks, case.live(sight).door
+        if not door.blocked:
+            self._referee.met["the block for a protection ends"] += not self._before[
+                case.host
+            ].visits
+            return
+        self._referee.met["a public host is blocked for a protection"] += 1
+        if ask.is_flawed and not ask.is_public:
+            self._blocked[case.host] = case.stack, case.asks, sight
+            return
+        may_be_held = self._public[case.host].door.rules not in ((), ask.door.rules)
+        if may_be_held and (ask.door.has_login or not ask.is_public):
+            return
+        if case.host not in self._possibly_required or not ask.is_public:
+            yield "a public host is blocked without a cause", f"{ask} at {sight}"
+
+    def _remember(self, case, sight):
+        host, live = case.host, case.live(sight)
+        asks = case.own(live)
+        if any(ask.requires_login and not ask.is_public for ask in asks):
+            self._required.add(host)
+        elif sight.visits & STRANGERS and not any(ask.requires_login for ask in asks):
+            self._required.discard(host)
+            self._possibly_required.discard(host)
+            if not (live.door.has_login or self._has_other_cause(case, sight)):
+                self._public[host] = live
+        elif sight.visits:
+            self._public.pop(host, None)
+
+    def passed_status(self):
+        """Check that no such block lasts while `pic status` ends with 0."""
+        for host, blocked in self._blocked.items():
+            case, sight = self._referee.cases[host], self._referee.sights[host]
+            if blocked == (case.stack, case.asks, sight):
+                found = "a host is blocked for a protection", f"{sight}"
+                self._referee.report(4, host, [found], "status ends with 0, but ")
