@@ -7,8 +7,6 @@
 from tests.histories.pangolin import ROLES, USERS
 from tests.histories.steps import WORDS, full_name
 
-_PARTS = {"roles": ROLES, "users": USERS}
-
 
 class Members:
     """Knows the annotations and the sight of each host after the last run."""
@@ -38,7 +36,8 @@ class Members:
                 self._last[host] = annotations, sight
 
     def _check_lists(self, case, door, annotations, *, is_unchanged):
-        for part, ids in _PARTS.items():
+        # A renamed role counts as listed under either of its names.
+        for part, ids in (("roles", ROLES | self._tenants.roles), ("users", USERS)):
             text = annotations.get(f"sso-{part}")
             if not text or part not in case.record.written or part in case.record.edited:
                 continue
