@@ -337,7 +337,10 @@ class Referee:
         if sight.visits or (is_closed and (not held or any(it.door.blocked for it in asks))):
             record.approve(live.door)
         if asks and not held and not any(it.is_flawed for it in asks):
-            record.granted, record.may_move, record.lost = [], False, ""
+            # An approval outlasts the block for rules that would together refuse everyone.
+            if sight.visits or is_closed or not asks[1:]:
+                record.granted = []
+            record.may_move, record.lost = False, ""
             record.is_moving, record.gateway = False, "" if asks[1:] else asks[0].gateway
             record.sources = set(map(self._tenants.source, self._tenants.asking(case.host)))
             named = set().union(*(it.named for it in asks))

@@ -29,4 +29,6 @@ def test_a_new_host_waits_and_a_live_one_keeps_strangers_out(way, keys, access):
         lab.rebuild()
         lab.up()
         lab.expose("a", way, bare=keys)
-        assert (lab.up().code, lab.ids, lab.server.reach(A)) == (0, ids, access)
+        # Without its register, pic cannot tell its own block from one of the dashboard.
+        code = 8 if access == "blocked" else 0
+        assert (lab.up().code, lab.ids, lab.server.reach(A)) == (code, ids, access)
