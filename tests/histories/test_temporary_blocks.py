@@ -320,3 +320,12 @@ def test_a_list_of_countries_does_not_replace_such_a_login(lab, login):
     deploy(lab, bare=login, rules=COUNTRIES)
 
     assert observe(lab) == "absent"
+
+
+def test_a_login_counts_although_its_ingress_loses_the_host_to_a_route(lab):
+    deploy(lab, "gateway", sso="true", rules="allow path /*")
+
+    run = deploy(lab, sso="true")
+
+    assert observe(lab) == "blocked"
+    assert mentions(run.out + run.err, "because Ingress red/a asks")

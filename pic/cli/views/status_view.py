@@ -180,7 +180,7 @@ class Shown:
             ),
             text.sources(self.sources, view),
             text.render_held(self.held),
-            down and f"pic takes or keeps these hosts down: {down}",
+            down and f"A hold takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
             "; ".join(filter(None, counts)),
         )
@@ -240,7 +240,11 @@ def _unexposed(context: RunContext) -> list[Json]:
     lost = deployed & {it.host for it in context.changes.created}
     message = f"the register has it, but its resource is missing. {wording.sentence(Deploy())}"
     hosts = list(accounts.unexposed(context.plan, context.changes))
-    kept_down = context.kept_down
+    # A host that lacks its protection is blocked without any hold, and its own row says so.
+    unprotected = {
+        notice.host for notice in context.plan.notices if notice.reason is Reason.PROTECTION_MISSING
+    }
+    kept_down = context.kept_down - unprotected
     for host in hosts:
         if host["state"] == Ending.HELD and host["host"] in kept_down:
             host.update(down=True)
@@ -310,7 +314,7 @@ def _asked(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
         return ""
     lines = ["Hosts that are not exposed as their Ingress asks:", table(rows, width)]
     if any(row["STATE"] == accounts.KEPT for row in rows):
-        lines.append("A kept host stays as it was deployed until you fix its source.")
+        lines.append("A kept host changes only to gain protection until you fix its source.")
     return "\n".join(lines)
 
 

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.ingress import Ingress
-from pic.model.notices import Notice, Reason
+from pic.model.notices import NO_STOP, Notice, Reason
 from pic.model.plan import Resource
 from pic.model.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.planning.desired import Desired, ProtectionRequest
@@ -160,6 +160,11 @@ class TemporaryBlocks:
         if host.current is None:
             message = f"{host.id} is not exposed, because {request.cause}"
         if host.id not in self._builder.withheld:
+            if (
+                self._desired.obstacles.get(host.id, NO_STOP).reason
+                is Reason.PROTECTION_UNSUPPORTED
+            ):
+                return  # Planning has said that the host would be open.
             message = f"the CRD has no blockAccess, so {host.id} is PUBLIC although {request.cause}"
         self._notices.put(Notice(Reason.PROTECTION_MISSING, request.source, message, host.id))
 

@@ -187,6 +187,7 @@ class ClaimedHost(HostOrPort):
         has_guests: Whether a namespace has a route for the host and is no owner.
         is_rerouted: Whether the object changes its namespace, because the Gateway changes.
         refused_gateways: The Gateways that only refused claims lead through.
+        losing_claims: The claims of its owners that have lost, and whose protection still counts.
     """
 
     host: str
@@ -200,6 +201,7 @@ class ClaimedHost(HostOrPort):
     has_guests: bool = False
     is_rerouted: bool = False
     refused_gateways: frozenset[str] = frozenset()
+    losing_claims: tuple[Claim, ...] = ()
 
     @property
     def without_resource(self) -> str:

@@ -1,15 +1,20 @@
-"""Says whether a source asks to keep strangers out of its hosts, whatever pic can deploy. No I/O.
+"""Finds the sources that ask to keep strangers out, whatever pic can deploy for them. No I/O.
 
-The guard blocks a live host that would be public in spite of such a request.
+A new host that would be public in spite of such a request is refused. The guard blocks a live one.
+`require-login` is such a request, and sets nothing itself: its login may come from the dashboard.
 """
 
 from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.model.ingress import Ingress
-from pic.model.policy import AccessLevel, AccessPolicy, lets_everyone_in
+from pic.model.notices import Problem, Reason
+from pic.model.policy import UNSEEN_LOGIN, AccessLevel, AccessPolicy, lets_everyone_in
 from pic.planning.desired import ProtectionRequest
 from pic.planning.hosts import access_merge, unclear_protection
+from pic.planning.hosts.claims import MergedHost
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
@@ -52,7 +57,10 @@ def _describe_request(source: Ingress, options: IngressOptions, *, has_dashboard
             " warnings name"
         )
     if options.require_login and would_login_protect:
-        advice = f"Add {PREFIX}sso or {PREFIX}password-secret-ref"
+        advice = (
+            f"Add {PREFIX}sso or {PREFIX}password-secret-ref. For an existing host, a password from"
+            " Pangolin's dashboard counts too"
+        )
         if not has_dashboard:
             advice = (
                 f"With an operator, a login from the dashboard does not count. Add {PREFIX}sso, or"
@@ -60,3 +68,34 @@ def _describe_request(source: Ingress, options: IngressOptions, *, has_dashboard
             )
         return f"{title} has {PREFIX}{REQUIRE_LOGIN}, and visitors would meet no login. {advice}"
     return unclear_protection.describe_unapplied_key(source, options)
+
+
+def assume_login(merged: MergedHost, notices: NoticeLog) -> MergedHost:
+    """Return a host with a login of unknown kind, for a plan that has not read Pangolin."""
+    resource = merged.resource
+    if resource is None or resource.spec.policy.has_login:
+        return merged
+    message = (
+        f"pic cannot see the login of {resource.host} without reading Pangolin. The host has"
+        f" {PREFIX}{REQUIRE_LOGIN}, so a deployment refuses or blocks it if it would be public"
+    )
+    source = next(claim.ingress for claim in merged.claimed.claims if claim.options.require_login)
+    notices.add(source, Problem(Reason.LOGIN_UNSEEN, message, resource.host))
+    return replace(merged, resource=replace(resource, unmanaged=UNSEEN_LOGIN))
+
+
+def refuse_new_open_host(
+    merged: MergedHost, inventory: Inventory, notices: NoticeLog
+) -> MergedHost:
+    """Return a host without a resource if it is new and would be public; else unchanged."""
+    claimed = merged.claimed
+    request = merged.protection_request
+    if claimed.live or inventory.ours_for(claimed.host):
+        return merged
+    if request is None or merged.resource is None or not is_open(merged.resource.spec.policy):
+        return merged
+    message = f"{claimed.host} is not exposed, because {request.cause}"
+    problem = Problem(Reason.PROTECTION_MISSING, message, claimed.host)
+    for claim in claimed.claims:
+        notices.add(claim.ingress, problem)
+    return merged.stopped_by(problem, None)

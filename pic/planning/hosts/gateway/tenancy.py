@@ -84,9 +84,12 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
     """
     first, *others = claimed.claims
     owners = claimed.tenants or (first.ingress.namespace,)
-    losing_options = [
-        it.options for it in claims if it.is_of(owners) and it.ingress.home != first.ingress.home
-    ]
+    losing_claims = tuple(
+        claim
+        for claim in claims
+        if claim.is_of(owners) and claim.ingress.home != first.ingress.home
+    )
+    losing_options = [claim.options for claim in losing_claims]
     options = first.options
     if any(it.block_access for it in losing_options):
         options = replace(options, block_access=True)
@@ -94,7 +97,9 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
         options = replace(options, require_login=True)
     if any(map(_has_login, losing_options)) and not any(map(_has_login, claimed.options)):
         options = replace(options, sso=True)
-    return replace(claimed, claims=(replace(first, options=options), *others))
+    return replace(
+        claimed, claims=(replace(first, options=options), *others), losing_claims=losing_claims
+    )
 
 
 def _has_login(options: IngressOptions) -> bool:
