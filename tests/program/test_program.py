@@ -203,7 +203,8 @@ def test_a_live_object_of_the_stack_is_imported(api: Api, run: RunProgram) -> No
         (B, None),
         ("cluster", None),
     ]
-    assert registered.resources[1]["object"]["metadata"]["name"] == "its-live-name"
+    [imported] = (resource for resource in registered.resources if resource["name"] == A)
+    assert imported["object"]["metadata"]["name"] == "its-live-name"
 
 
 def leaves(value: object) -> Iterator[object]:
