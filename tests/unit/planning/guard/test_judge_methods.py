@@ -211,14 +211,15 @@ def test_a_rotation_that_has_failed_is_tried_again(world, noted):
     [(None, None), ({}, set()), (LOCK, {"password"}), (METHODS["sso"], {"sso"})],
     ids=["new", "public", "password", "sso"],
 )
-def test_a_missing_secret_changes_nothing_and_says_what_that_means(world, before, methods):
+def test_a_missing_secret_changes_no_login_and_says_what_that_means(world, before, methods):
     if before is not None:
         world.ask(before)
 
     situation = world.ask(MISSING, {})
 
     assert (world.methods(), held(situation)) == (methods, [])
-    assert says(said(situation, Reason.SECRET_UNUSABLE), HOST, "none")
+    warnings = said(situation, Reason.SECRET_UNUSABLE) + said(situation, Reason.PROTECTION_MISSING)
+    assert says(warnings, HOST, "none")
     assert OTHER in situation.plan.register.hosts
 
 

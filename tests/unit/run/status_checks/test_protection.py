@@ -29,9 +29,7 @@ def live(annotations):
 
 
 NOT_IN_FORCE = {
-    "a password with an operator": [UseOperator(), *live({}), *live(LOCK)],
     "roles with an operator": [UseOperator(), *live(SSO), *live(OPS)],
-    "a missing Secret": [*live({}), Secret("red", "gone"), *live(LOCK)],
     "a new value in the Secret": [*live(LOCK), Secret("red", "second")],
     "a password replaced by hand": [*live(LOCK), Edit("a", "password", value=True)],
     "unreadable rules": [*live(SSO), *live(SSO | {"rules": UNREADABLE})],
@@ -51,6 +49,11 @@ NOT_IN_FORCE = {
     "a further address": [*live(EVE), Edit("a", "whitelist", ("eve@example.org", "j@example.org"))],
     "a method whose replacement is held": [*live(SSO), *live(LOCK)],
     "an open shared policy": [*live(SSO), Edit("a", "policy", "open")],
+}
+BLOCKED = {
+    "a password with an operator": [UseOperator(), *live({}), *live(LOCK)],
+    "a missing Secret": [*live({}), Secret("red", "gone"), *live(LOCK)],
+    "an open shared policy": [*live(SSO), Edit("a", "policy", "open"), Up(full=True)],
 }
 IN_FORCE = {
     "a held opening": [*live(SSO), *live({})],
@@ -80,6 +83,18 @@ def test_a_protection_that_is_not_in_force_is_an_error(stack, case):
 
     risks = [it["protection"] for it in row["problems"] if it["protection"]]
     assert (code, row["state"], risks) == (6, "error", ["not-in-force"])
+    assert says(row["message"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("case", BLOCKED)
+def test_a_block_in_place_of_a_protection_is_an_error_but_no_risk(stack, case):
+    stack.do(*BLOCKED[case])
+
+    code, row = stack.row()
+
+    assert (code, row["state"], row["access"]) == (6, "error", "blocked")
+    assert not any(problem["protection"] for problem in row["problems"])
     assert says(row["message"])
 
 
@@ -187,8 +202,8 @@ def test_an_annotation_whose_rule_voids_its_login_gets_a_remark(stack):
     assert says(row["message"], "allow path /*")
 
 
-def test_a_role_that_pic_cannot_replace_is_not_called_added(stack):
-    stack.do(*live(OPS), *live({"sso-roles": "Nope"}))
+def test_a_role_that_pic_has_yet_to_remove_is_not_called_added(stack):
+    stack.do(*live(OPS), Apply("red/a", {"sso-roles": "Nope"}))
 
     assert says(stack.row()[1]["message"], "(role Ops)")
 
