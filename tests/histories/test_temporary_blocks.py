@@ -329,3 +329,11 @@ def test_a_login_counts_although_its_ingress_loses_the_host_to_a_route(lab):
 
     assert observe(lab) == "blocked"
     assert mentions(run.out + run.err, "because Ingress red/a asks")
+
+
+@pytest.mark.parametrize("rules", [OFFICE, "pass path /admin/*, allow path /*"])
+def test_a_missing_login_that_causes_no_block_is_reported(lab, rules):
+    run = deploy(lab, rules=rules, **REQUIRED)
+
+    assert mentions(run.out + run.err, "has no login", "password-secret-ref")
+    assert lab.pic("status").code == 6

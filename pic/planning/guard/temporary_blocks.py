@@ -60,6 +60,21 @@ class TemporaryBlocks:
             builder.resources[name] = self._keep_login_requirement(host, resource)
             if name not in builder.withheld:
                 self._check_host(host, builder.resources[name])
+        for resource in builder.resources.values():
+            if resource.requires_login and resource.owners and not resource.spec.policy.blocked:
+                self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
+
+    def _warn_of_absent_login(self, resource: Resource, host: HostSubject | None) -> None:
+        """Warn if a host lacks its required login, but has rules that spare it the block."""
+        policy = _predict_unblocked_access(resource, host) if host else resource.policy
+        if policy.has_login or policy.certificate or not policy.rules:
+            return
+        message = (
+            f"{resource.host} has no login in spite of {PREFIX}{REQUIRE_LOGIN}, so everyone gets in"
+            f" whom its rules admit. Add {PREFIX}sso or {PREFIX}password-secret-ref"
+        )
+        source = self._desired.behind_proxy.get(resource.host, [resource.owners[0].about])[0]
+        self._notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, source, message, resource.host))
 
     def _keep_login_requirement(self, host: HostSubject, resource: Resource) -> Resource:
         """Return a resource that requires a login until the end of `require-login` is deployed."""

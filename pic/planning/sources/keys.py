@@ -106,7 +106,8 @@ KEYS = (
     Key(
         REQUIRE_LOGIN,
         "true, false",
-        "true refuses or blocks a host that has no login; one from Pangolin's dashboard counts",
+        "true refuses or blocks a host that would be public for lack of a login, which may come"
+        " from Pangolin's dashboard",
         "it counts as true",
     ),
     Key("block-access", "true, false", "true blocks all access", "all access is blocked"),

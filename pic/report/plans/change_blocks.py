@@ -91,7 +91,12 @@ class ChangeBlocks:
     def _access(self, change: HostChange) -> Iterator[str]:
         """Yield how the access of a host changes, and why."""
         if change.before not in (None, change.after):
-            yield f"access: {change.before} → {change.after}"
+            before, after = str(change.before), str(change.after)
+            if change.live and change.live.policy.unseen_login:
+                before = change.live.policy.label
+            if change.subject.policy.unseen_login:
+                after = change.subject.policy.label
+            yield f"access: {before} → {after}"
         yield from _losses(change)
         if change.why:
             yield sentence(change.why)

@@ -523,8 +523,8 @@ def unprotected(
         message += f". Alternatively, {closest}"
     if options.access.rules:
         message += (
-            ". Access rules count as protection only if they open no path, and end with deny cidr"
-            " 0.0.0.0/0 and deny cidr ::/0"
+            ". Access rules count as protection only if they admit addresses alone, and no path or"
+            " country, and end with deny cidr 0.0.0.0/0 and deny cidr ::/0"
         )
     if hold and not is_live:
         message += f". The host also becomes public if you remove that protection, or {only_warn}"

@@ -125,8 +125,8 @@ def held(situation):
     return [it.new for it in situation.plan.held]
 
 
-def said(situation, reason):
-    return "\n".join(it.message for it in situation.plan.notices if it.reason is reason)
+def said(situation, *reasons):
+    return "\n".join(it.message for it in situation.plan.notices if it.reason in reasons)
 
 
 def stamp(situation):
@@ -218,7 +218,7 @@ def test_a_missing_secret_changes_no_login_and_says_what_that_means(world, befor
     situation = world.ask(MISSING, {})
 
     assert (world.methods(), held(situation)) == (methods, [])
-    warnings = said(situation, Reason.SECRET_UNUSABLE) + said(situation, Reason.PROTECTION_MISSING)
+    warnings = said(situation, Reason.SECRET_UNUSABLE, Reason.PROTECTION_MISSING)
     assert says(warnings, HOST, "none")
     assert OTHER in situation.plan.register.hosts
 
