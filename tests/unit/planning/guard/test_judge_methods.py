@@ -285,6 +285,8 @@ def test_a_lock_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     ("asked", "waits"), [({}, "public"), (LOCK, "password added"), (METHODS["sso"], None)]
 )
 def test_a_resource_that_is_taken_over_keeps_who_passes(world, asked, waits):
+    # The other host has the same backend, and would wait as a second name if it were new.
+    world.ask()
     made = HandMade.of(world.publisher.server, targets=[WEB], sso=True)
 
     situation = world.ask(asked, take_over=(HOST,))

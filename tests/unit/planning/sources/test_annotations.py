@@ -48,7 +48,7 @@ def test_annotations_with_other_prefixes_have_no_effect() -> None:
 
 
 def test_every_annotation_is_read() -> None:
-    values = ("yes", " main ", "Example.COM.", "A.b", "1", "on", "true", "HTTPS")
+    values = ("yes", " main ", "Example.COM.", "A.b", "1", "yes", "on", "true", "HTTPS")
     access = ("Ops, Devs", "ann", "A@Example.com", "[]", "a", "shop/b", "c.d", "Private")
     requests = ("In.example.com", "b", "on", "/up", "30s", "8080", "HTTP", "204")
     written = (*values, *access, *requests, "/app", "strip-prefix", "5432", "53")
@@ -64,6 +64,7 @@ def test_every_annotation_is_read() -> None:
         domain="example.com",
         subdomain="a.b",
         sso=True,
+        require_login=True,
         block_access=True,
         path_regex=True,
         scheme="https",
