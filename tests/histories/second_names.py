@@ -39,7 +39,7 @@ class SecondNames:
     def deploying(self, offers):
         """Note a deployment that gets the digests of some offers."""
         # Each of these holds shows the access that the new host would get.
-        verdicts = "weakened", "moved", "shadowing"
+        verdicts = "weakened", "moved", "shadowing", "shared"
         self._free |= {offer.host for offer in offers if offer.verdict in verdicts}
         self._bypassed = {}
         for host in WORDS:

@@ -47,6 +47,19 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "an unread whitelist that is off is no login": [
+        Forbid("getResourceWhitelist"),
+        Apply("red/a", {"sso": "true"}),
+        Up(),
+        Apply("red/a", {"whitelist-emails": "joe@example.org"}),
+        Up(),
+    ],
+    "the login of a failed move does not block the old owner's host": [
+        Apply("red/a"),
+        Up(),
+        Apply("blue/a", {"sso-provider": "maybe"}),
+        Up(acknowledge="all"),
+    ],
     "a renamed resource is not moved back before its deletion": [
         Apply("red/a"),
         Up(),

@@ -43,6 +43,7 @@ class TemporaryBlocks:
         self._desired = desired
         self._notices = notices
         self._protectors = Protectors(request, desired)
+        self._planned = {resource.host: resource for resource in desired.resources}
         self._held_hosts = ids_of(held)
         self._hosts_losing_login = ids_of(change for change in held if Part.SSO in change.parts)
 
@@ -88,8 +89,8 @@ class TemporaryBlocks:
 
     def _check_host(self, host: HostSubject, resource: Resource) -> None:
         """Block one host if it would be open against the will of its sources."""
-        # While a move is held, only another namespace claims the host, and that has no say yet.
-        planned = host.planned
+        # While a move is held or has failed, the new namespace has no say.
+        planned = self._planned.get(host.id)
         if planned and resource.held and host.is_moved_by(planned):
             planned = None
         other_sources = self._list_other_sources(host, resource, is_claimed=planned is not None)

@@ -79,6 +79,8 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
         lock: stamp for lock, stamp in own.locks.items() if lock in found.locks
     }
     for part in policies.LISTS:
+        if part is Part.EMAILS and row.whitelist is False:
+            continue  # The whitelist is off, and an empty one would count as a login.
         if not found.is_read(part) and not getattr(found, part):
             source = own if part in own.managed else remembered
             values[part.value] = getattr(source, part) or ()
