@@ -3,6 +3,7 @@
 import pytest
 
 from dev.pangolin_api import Visitor
+from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, objects
 from tests.histories.luck import Luck
 from tests.histories.steps import Fail, Kill
@@ -337,3 +338,19 @@ def test_a_missing_login_that_causes_no_block_is_reported(lab, rules):
 
     assert mentions(run.out + run.err, "has no login", "password-secret-ref")
     assert lab.pic("status").code == 6
+
+
+@pytest.mark.parametrize(
+    ("action", "annotations"),
+    [("setResourcePassword", LATE), ("createResourceRule", {"rules": OFFICE})],
+)
+def test_a_protection_that_pangolin_refuses_blocks_the_host(lab, action, annotations):
+    deploy(lab)
+    create_secret(lab)
+    lab.server.allow(lab.server.key, "home", set(ACTIONS) - {action})
+
+    runs = [deploy(lab, **annotations), lab.up()]
+
+    assert ([run.code for run in runs], observe(lab)) == ([6, 6], "blocked")
+    lab.server.allow(lab.server.key, "home", set(ACTIONS))
+    assert (lab.up().code, observe(lab)) == (0, "protected")

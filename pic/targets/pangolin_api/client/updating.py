@@ -19,6 +19,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
+from pic.model.policy import is_bypassed
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import (
     answers,
@@ -411,7 +412,7 @@ class ResourceUpdate:
         """
         fields = steps.protection(self._live, self._wanted)
         if not fields:
-            return self._missing_lock_warning()
+            return self._block_if_public()
         what = "block" if BLOCK in fields or ENABLED in fields else "login"
         try:
             self._send_update(fields)
@@ -428,22 +429,27 @@ class ResourceUpdate:
             return f"Its {what} was sent"
         return f"Its {what} is not in force. {self._switch_off()}"
 
-    def _missing_lock_warning(self) -> str:
-        """Return a warning if a lock was to be the host's first login, and it still has none."""
+    def _block_if_public(self) -> str:
+        """Block a public host whose first password or allow list has failed, and say so.
+
+        The name marks the block as temporary, so the run that succeeds lifts it.
+        """
         live = self._live
         wanted = self._wanted
-        if (
-            live.in_force.has_login
-            or wanted.block
-            or not wanted.enabled
-            or not wanted.declared.locks
-        ):
+        if live.unread or live.policy is not None:
+            return ""  # pic does not know that the host is public.
+        if not is_bypassed(live.in_force, wanted.declared):
             return ""
         with contextlib.suppress(PangolinError):
-            row = next((it for it in self._listed_rows() if it.id == live.id), None)
-            if row and not (row.locks or row.sso or row.whitelist):
-                return "The host still has no login"
-        return ""
+            # The login may have arrived in spite of the error.
+            rows = (row for row in self._listed_rows() if row.id == live.id)
+            if not live.in_force.has_login and any(row.locks for row in rows):
+                return ""
+        with contextlib.suppress(PangolinError):
+            self._send_update({BLOCK: True, "name": naming.changing(wanted.host)})
+            if self._reader.resource(live.id).flag(BLOCK):
+                return "pic has blocked the host until a run can protect it"
+        return "The host may still be public"
 
     def _wait_for_health(self, old_paths: set[str]) -> None:
         """Wait until the new targets are in the pool, because the old ones are about to go."""

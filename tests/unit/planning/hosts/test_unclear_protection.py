@@ -69,7 +69,7 @@ def test_the_warnings_name_a_full_key(written):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("written", WEAK, ids=str)
-def test_a_live_host_takes_its_changes_behind_a_block(written, tmp_path):
+def test_a_live_host_gets_a_new_path_only_behind_a_block(written, tmp_path):
     changed = body(written, OLD, NEW)
     changed["spec"]["rules"][0]["http"]["paths"][0]["path"] = "/app"
     with publishing(tmp_path) as publisher:
@@ -80,7 +80,9 @@ def test_a_live_host_takes_its_changes_behind_a_block(written, tmp_path):
         situation = publisher.deploy()
 
         [update] = situation.changes.updated
-        assert (update.resource.held, update.resource.policy.label) == (False, "blocked")
+        # An unknown login adds no path, like the login of another controller.
+        is_kept = next(iter(written)) not in BARE
+        assert (update.resource.held, update.resource.policy.label) == (is_kept, "blocked")
         assert publisher.server.reach(NEW) == "nothing"
 
 

@@ -182,6 +182,7 @@ def test_each_annotation_is_refused_or_told_where_an_operator_is_the_target(name
 def test_every_annotation_of_access_as_code_is_in_these_tests() -> None:
     older = {"enabled", "tunnel-name", "domain-name", "subdomain", "sso", "block-access"}
     older |= {"path-regex", "backend-scheme"}
+    older.add("require-login")  # It sets nothing on the server.
     # These need a Secret, a Service or the private list: see test_features.py.
     older |= {*SECRET_REFS.values(), "visibility", *annotations.PORTS}
 

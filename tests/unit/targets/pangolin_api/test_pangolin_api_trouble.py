@@ -151,13 +151,20 @@ def test_an_open_shared_policy_is_reported_and_gets_no_access_written(publisher:
     server = publisher.server
     server.store.attach(1, server.store.policy())
     server.log.clear()
+    # A run writes the register before the host.
+    publisher.remember(publisher.situation().plan.register)
 
     with raising(PangolinError):
         publisher.deploy()
 
     row = status(publisher)
-    assert (row.access, row.readiness, server.writes) == ("public", "error", [])
-    assert reasons(publisher.situation()) == [Reason.ACCESS_NOT_MANAGED]
+    assert (row.access, row.readiness) == ("blocked", "error")
+    assert set(server.writes) == {"POST /resource/1"}
+    assert not publisher.situation().snapshot.live[0].policy.has_login
+    assert set(reasons(publisher.situation())) == {
+        Reason.ACCESS_NOT_MANAGED,
+        Reason.PROTECTION_MISSING,
+    }
 
 
 def test_a_block_arrives_under_a_shared_policy(publisher: Publisher) -> None:
@@ -274,7 +281,7 @@ def test_a_held_host_that_cannot_be_read_keeps_its_targets_and_gets_its_block(
     [state] = publisher.declarations(deployed(publisher))
     server = publisher.server
     server.inject(Fault("answer", method="GET", path="/1/targets", times=9, status=400))
-    publisher.ingresses(ingress("web", HOST, sso_roles="Unknown", block_access="true"))
+    publisher.ingresses(ingress("web", HOST, sso_provider="Unknown", block_access="true"))
     [declared] = publisher.declarations(publisher.situation())
     server.heal()
     before = server.store.targets_of(1)

@@ -179,7 +179,7 @@ def test_an_answer_that_quotes_the_value_is_not_repeated(status, body):
 
 @pytest.mark.parametrize(
     ("before", "reach"),
-    [(locked(), "open"), (locked(sso=True), "blocked")],
+    [(locked(), "blocked"), (locked(sso=True), "blocked")],
 )
 def test_a_key_without_the_action_is_told_which_and_what_became_of_the_host(before, reach):
     with pangolin() as (server, client):
@@ -287,7 +287,7 @@ def test_no_change_of_logins_lets_anyone_else_pass_even_if_pic_is_killed(target,
     [
         (wanted(sso=True), "Its login may not be in force"),
         (wanted(sso=False, block=True), "Its block may not be in force"),
-        (locked("password"), "The host still has no login"),
+        (locked("password"), "The host may still be public"),
     ],
     ids=["login", "block", "password"],
 )
