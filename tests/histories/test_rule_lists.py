@@ -6,7 +6,7 @@ import pytest
 
 from tests.histories import dashboard, objects
 from tests.histories.asks import rule
-from tests.histories.doors import OPEN, admitted
+from tests.histories.doors import OPEN, STRANGERS, admitted
 from tests.support.gateway_stack import HOST, printed_digests, stack_with_gateway
 from tests.support.wording import says
 
@@ -24,6 +24,10 @@ def stack():
 
 def text(lines):
     return lines and ", ".join(lines)
+
+
+def admits_strangers(rules):
+    return bool(admitted(OPEN.but(rules=rules)) & STRANGERS)
 
 
 def in_pangolin(lines):
@@ -341,7 +345,9 @@ def test_a_host_has_the_asked_list_its_last_one_or_the_approved_one_with_denials
         is_approved = tuple(it for it in door.rules if it not in added) == approved
         has_denials = all(is_denial(it) and it in had for it in added)
         assert door.rules in (asked, had) or (is_approved and has_denials), (sources, had, approved)
-        assert door.blocked == (asked is None)
+        # A held list of addresses must not leave the host open either.
+        stays_open = asked and admits_strangers(door.rules) and not admits_strangers(asked)
+        assert door.blocked == bool(asked is None or stays_open)
         if door.rules == asked and run.code == 0:
             approved = asked
             assert admitted(door) <= admitted(OPEN.but(rules=in_pangolin(sources["gateway"] or ())))
