@@ -27,7 +27,9 @@ def text(lines):
 
 
 def admits_strangers(rules):
-    return bool(admitted(OPEN.but(rules=rules)) & STRANGERS)
+    # A visitor whom a rule names by address is no stranger.
+    unnamed = tuple(line for line in rules if line[:2] != ("ACCEPT", "IP"))
+    return bool(admitted(OPEN.but(rules=unnamed)) & STRANGERS)
 
 
 def in_pangolin(lines):
