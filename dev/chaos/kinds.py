@@ -204,11 +204,13 @@ class Kinds:
         self, name: str, turn: int, keys: Mapping[str, str], promise: Promise, sites: int = 1
     ) -> None:
         host, port = self._host(name), PORTS[turn % 2]
-        backends = (self._backend("http", "kind-app", port),) * sites
+        # A new public host would wait if it shared a Service with a password from the dashboard.
+        service = "kind-by-hand" if host in self.taken else "kind-app"
+        backends = (self._backend("http", service, port),) * sites
         self.judge.promises[host] = replace(promise, backends=backends)
         ports = [{"name": f"http-{it}", "port": it} for it in PORTS]
-        self._put("Service", "kind-app", {}, spec={"ports": ports})
-        backend = {"service": {"name": "kind-app", "port": {"number": port}}}
+        self._put("Service", service, {}, spec={"ports": ports})
+        backend = {"service": {"name": service, "port": {"number": port}}}
         http = {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}
         spec = {"ingressClassName": PANGOLIN, "rules": [{"host": host, "http": http}]}
         annotations = {f"{PREFIX}{key}": value for key, value in keys.items()}

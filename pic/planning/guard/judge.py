@@ -430,6 +430,8 @@ def _with_renamed_hosts(
     removed = request.memory.register.hosts.keys() - {it.host for it in desired.resources}
     if all(resource.adopts for resource in desired.resources):
         return request
+    if not removed and not request.snapshot.schema.access:
+        return request  # pic sees no dashboard through an operator.
     from pic.planning.guard import renames  # noqa: PLC0415 - few runs need it
 
     if removed:
