@@ -3,6 +3,9 @@
 It knows nothing of pic. As pic runs the real engine, it goes on after a failed step, and saves its
 state only at the end of an operation. The program runs on the real SDK, so whatever it waits for
 before it registers a resource has happened by then.
+
+If it cannot plan a step, it aborts as the real engine does: it takes no further step, and deletes
+nothing.
 """
 
 import asyncio
@@ -18,6 +21,7 @@ from pulumi.runtime import mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
 STACK, PROVIDER = "pulumi:pulumi:Stack", "pulumi:providers:"
+NOT_REPLACEABLE = "previously-imported resources that still specify an ID may not be replaced"
 _COLLECTIONS = {
     "ConfigMap": "/api/v1/namespaces/{}/configmaps",
     "PangolinResource": "/apis/tunnel.pangolin.io/v1alpha1/namespaces/{}/pangolinresources",
@@ -77,7 +81,7 @@ class Operation(mocks.MockMonitor):
 
     Attributes:
         events: The lines of `pulumi up --json`.
-        error: Why the program has failed.
+        error: Why the program has failed, or the operation was aborted.
     """
 
     def __init__(self, name, resources, start):
@@ -126,9 +130,13 @@ class Operation(mocks.MockMonitor):
         try:
             await stack.run_in_stack(program)
         except pulumi.RunError as error:
-            self.error = error
-        else:
+            self._abort("", str(error))
+        if not self.error:
             self._delete_the_rest()
+
+    def _abort(self, urn, message):
+        self.error = self.error or message
+        self._event("diagnosticEvent", {"urn": urn, "severity": "error", "message": message})
 
     def _add_hook(self, hook):
         self._hooks[hook.name] = hook.callback
@@ -150,11 +158,11 @@ class Operation(mocks.MockMonitor):
         new["resourceHooks"] = MessageToDict(request.hooks)
         if request.type == STACK or request.type.startswith(PROVIDER):
             self._entries[urn] = self._entries.get(urn, {}) | new | {"id": "0"}
-        elif self._failed.intersection(request.dependencies):
+        elif self.error or self._failed.intersection(request.dependencies):
             self._failed.add(urn)
         else:
             self._apply(new, request)
-        result = proto.FAIL if urn in self._failed else proto.SUCCESS
+        result = proto.FAIL if self.error or urn in self._failed else proto.SUCCESS
         number = self._entries.get(urn, {}).get("id", "")
         return proto.RegisterResourceResponse(urn=urn, id=number, result=result)
 
@@ -172,11 +180,16 @@ class Operation(mocks.MockMonitor):
             self._step("create", urn, lambda: self._create(new))
             return
         if old:
-            self._change(old, new, delete_first=request.deleteBeforeReplace)
+            self._change(old, new, request)
 
-    def _change(self, old, new, *, delete_first):
+    def _change(self, old, new, request):
         urn, difference = new["urn"], self._provider(new).diff(old, new["inputs"])
-        if difference == "replace" and delete_first:
+        if difference == "replace" and request.importId:
+            if not self._is_preview:
+                self._abort(urn, NOT_REPLACEABLE)
+                return
+            self._event("diagnosticEvent", {"severity": "warning", "message": NOT_REPLACEABLE})
+        if difference == "replace" and request.deleteBeforeReplace:
             if self._step("delete-replaced", urn, lambda: self._delete(old)):
                 self._step("create-replacement", urn, lambda: self._create(new))
         elif difference == "replace":
