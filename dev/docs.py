@@ -42,7 +42,8 @@ _SETTINGS = {
     "sources": "ingressClasses namespaces sources gateways controllers foreignProtection",
     "pangolin": "readSecrets portPolicy takeOver tunnelClassMapping domains backendScheme"
     " addressPolicy allowExternalName clusterSites pangolinCa deepReadHours",
-    "approvals": "tenants maxWeakened maxMoves moveAfter maxRemovals maxRemovalRatio removalWindow"
+    "approvals": "autoApprove tenants maxWeakened maxMoves moveAfter maxRemovals maxRemovalRatio"
+    " removalWindow"
     " maxRetargeted ephemeral acknowledge",
     "cluster": "clusterId stackId context kubeconfig clusterDomain events ingressStatus adoptFrom",
     "runs": "logLevel resyncPeriod quietMs quietMaxMs fullHours keepHistory lockTimeout",

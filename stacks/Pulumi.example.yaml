@@ -29,6 +29,9 @@ config:
   # pic:tenants: one
   # pic:maxWeakened: 0
 
+  # Deploys what a new or changed annotation asks for, such as a further user, without an approval.
+  # pic:autoApprove: explicit
+
   # Exposes no new host or path if pic cannot be sure of its protection. Stricter than the default.
   pic:foreignProtection: hold
 

@@ -76,6 +76,7 @@ class Exposure(pulumi.ComponentResource):
         max_removal_ratio: Input[float] | None = None,
         removal_window: Input[str | float | timedelta] | None = None,
         ephemeral: _Names | None = None,
+        auto_approve: Input[Literal["none", "explicit"]] | None = None,
         max_weakened: Input[int] | None = None,
         max_moves: Input[int] | None = None,
         move_after: Input[str | float | timedelta] | None = None,
@@ -194,6 +195,10 @@ class Exposure(pulumi.ComponentResource):
                 count towards the limit on removals. pic also forgets the login of a host that it
                 removes there, so the host can return as a public one without approval. Allowed:
                 namespace name patterns, where * and ? match, as a list or separated by commas.
+            auto_approve: With explicit, pic deploys what a new or changed annotation asks for, such
+                as a further user, without approval. It still holds a change if a protection is
+                merely missing. See held-changes.md#deploy-deliberate-edits-without-approval.
+                Allowed: none or explicit.
             max_weakened: The number of hosts that may lose protection, such as their login, in one
                 run without approval. The default is 0. If tenants is one, the default is the limit
                 on removals, which is normally 5 hosts or 20 percent.

@@ -48,6 +48,13 @@ class ForeignProtection(StrEnum):
     IGNORE = "ignore"
 
 
+class AutoApprove(StrEnum):
+    """Which changes that let more visitors in are deployed without a digest."""
+
+    NONE = "none"
+    EXPLICIT = "explicit"
+
+
 class Unpublish(StrEnum):
     """What happens in Pangolin before pic deletes the object of a host."""
 

@@ -19,6 +19,7 @@ from pic.model import names
 from pic.model.ingress import ServiceBackend
 from pic.settings import addresses, ports, readers
 from pic.settings.field import (
+    AutoApprove,
     ForeignProtection,
     LogLevel,
     PathRouting,
@@ -439,6 +440,13 @@ class Settings:
         "The namespaces of preview environments, such as pr-*. Their hosts do not count towards"
         " the limit on removals. pic also forgets the login of a host that it removes there, so"
         " the host can return as a public one without approval.",
+    )
+    auto_approve: AutoApprove = setting(
+        AutoApprove.NONE,
+        Values(one_of(AutoApprove), "none or explicit"),
+        "With explicit, pic deploys what a new or changed annotation asks for, such as a further"
+        " user, without approval. It still holds a change if a protection is merely missing. See"
+        " held-changes.md#deploy-deliberate-edits-without-approval.",
     )
     max_weakened: int | None = setting(
         None,

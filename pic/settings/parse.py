@@ -15,6 +15,7 @@ from pic.core.errors import SettingsError
 from pic.model.notices import Notice, Reason, Ref
 from pic.settings import other_sources, readers
 from pic.settings.field import (
+    AutoApprove,
     Field,
     ForeignProtection,
     LogLevel,
@@ -30,6 +31,7 @@ from pic.settings.readers import InvalidValueError, describe, format_value
 from pic.settings.targets import TargetName, capabilities
 
 __all__ = [
+    "AutoApprove",
     "ForeignProtection",
     "LogLevel",
     "PathRouting",

@@ -28,7 +28,7 @@ _BEYOND_FILES = frozenset(
         *("pangolinUrl", "pangolinOrg", "piholeUrl", "piholeInsecure"),
         *("adopt", "adoptFrom", "takeOver", "clusterSites", "piholeTakeOver", "acknowledge"),
         *("tenants", "maxWeakened", "maxMoves", "moveAfter", "maxRetargeted", "ephemeral"),
-        *("maxRemovals", "maxRemovalRatio", "removalWindow"),
+        *("maxRemovals", "maxRemovalRatio", "removalWindow", "autoApprove"),
     }
 )
 
