@@ -543,6 +543,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     # "private".
     with_state = _with_state(register, carried, snapshot, ownership)
     complete = _with_public_hosts_corrected(with_state, snapshot, ownership)
+    complete = _drop_undone_logins(complete, snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     # Register and state can disagree on the host of an object, for example if the register is from
@@ -723,6 +724,24 @@ def _with_public_hosts_corrected(
             access = live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)
+
+
+def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
+    """Return a register without each SSO that came from the dashboard, and is off there again.
+
+    A hold copies such a login into the entry, from which pic would otherwise restore it.
+    """
+    corrected = {}
+    for live in snapshot.live:
+        entry = register.hosts.get(live.host)
+        # Under a shared policy, the entry does not tell who has asked for the login.
+        if entry is None or not entry.unmanaged.sso or entry.unmanaged.shared:
+            continue
+        is_off = not (live.spec.http.sso or live.policy.shared or live.read_failure)
+        if is_off and live.is_observed and ownership.of(live) is OwnerKind.OURS:
+            by_others = replace(entry.unmanaged, sso=False)
+            corrected[live.host] = replace(entry, sso=False, unmanaged=by_others)
+    return replace(register, hosts={**register.hosts, **corrected}) if corrected else register
 
 
 def _with_former_members(register: Register, snapshot: Snapshot) -> Register:
