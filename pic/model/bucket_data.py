@@ -157,6 +157,8 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         withheld=entry.withheld,
         closed=entry.closed,
         reopened=entry.reopened,
+        annotations=dict(sorted(entry.annotations.items())),
+        formerAnnotations=dict(sorted(entry.former_annotations.items())),
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,

@@ -161,6 +161,12 @@ class Reason(StrEnum):
             " to http or https."
         ),
     )
+    AUTO_APPROVED = _warning(
+        "AutoApproved",
+        "A new or changed annotation lets more visitors into the host. pic deploys that without a"
+        " digest, because pic:autoApprove has the value `explicit`.",
+        "If the edit was a mistake, undo it. Otherwise there is nothing to do.",
+    )
     BACKEND_INVALID = _warning(
         "BackendInvalid",
         "A path of the Ingress names no usable port of its Service.",

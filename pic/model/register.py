@@ -36,6 +36,8 @@ ORGANISATION = "org"
 # `AWAITED`: the entry is from the old cluster.
 INFERRED = "inferred"
 AWAITED = "awaited"
+# The annotations about access, by source and then by name (`guard.access_annotations`).
+AccessAnnotations = Mapping[str, Mapping[str, str]]
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 
 
@@ -157,6 +159,9 @@ class HostEntry(HostOrPort):
         reopened: Whether its last write was to lift the block of a closed or withheld host. It
             matters only as long as that write is unconfirmed.
         requires_login: Whether it was deployed with the annotation `require-login`.
+        annotations: Those with which its access was last deployed; empty if they are unknown.
+        former_annotations: Those before the last write, if `pic:autoApprove` has approved it. They
+            matter only as long as that write is unconfirmed.
     """
 
     host: str
@@ -189,6 +194,8 @@ class HostEntry(HostOrPort):
     closed: str = ""
     reopened: bool = False
     requires_login: bool = False
+    annotations: AccessAnnotations = field(default_factory=dict)
+    former_annotations: AccessAnnotations = field(default_factory=dict)
 
     @property
     def has_left(self) -> bool:

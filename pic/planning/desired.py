@@ -100,6 +100,7 @@ class Desired:
             DNS records, by host and family.
         widening_reasons: Which sources no longer ask for the login or the block of a host, by host.
         protection_requests: The hosts that must not be public, each with a source that says so.
+        readable_sources: The sources that decide the access of each host, if none has an error.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -127,6 +128,7 @@ class Desired:
     removal_reasons: Mapping[Key, Cause] = field(default_factory=dict)
     widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
     protection_requests: Mapping[str, ProtectionRequest] = field(default_factory=dict)
+    readable_sources: Mapping[str, Sequence[Key]] = field(default_factory=dict)
 
     def __or__(self, other: "Desired") -> "Desired":
         """Return the desired state of two targets together.

@@ -18,6 +18,7 @@ from pic.model.published import Known
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
+    AccessAnnotations,
     Bucket,
     GoneBy,
     HostEntry,
@@ -308,7 +309,16 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         closed=text(value.get("closed")),
         requires_login=value.get("requiresLogin") is True,
         reopened=value.get("reopened") is True,
+        annotations=_parse_annotations(map_field(value, "annotations")),
+        former_annotations=_parse_annotations(map_field(value, "formerAnnotations")),
     )
+
+
+def _parse_annotations(by_source: Raw) -> AccessAnnotations:
+    return {
+        source: {name: text(value) for name, value in map_field(by_source, source).items()}
+        for source in by_source
+    }
 
 
 def _proxy(value: Raw) -> ProxyEntry | None:

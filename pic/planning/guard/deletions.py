@@ -22,7 +22,7 @@ from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import Hold, PlanBuilder
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, HostSubjects
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, HostSubjects, ids_of
 from pic.planning.guard.verdicts import Verdicts, removal
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
@@ -33,6 +33,7 @@ from pic.planning.ownership.next_register import with_protection_by_others
 _CLOSED = "is closed to all visitors"
 _CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
 _UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
+_MOVE_INSTEAD = "To keep the host, approve its move. To delete it, approve only the removal"
 _UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approve the removal"
 
 
@@ -72,7 +73,6 @@ class Deletions:
     Attributes:
         at_stake: The hosts whose settings a run must read in full, to know what a deletion loses.
         changes: The changes that need an approval, with the deletions among them.
-        postponed: The moves of closed hosts. They are offered only once the host is deleted.
         closing: The hosts that are open and get closed in place of their removal, each with the
             version of its entry in the register.
     """
@@ -89,11 +89,11 @@ class Deletions:
         self._desired = desired
         self._verdicts = verdicts
         self.at_stake: set[str] = set()
-        self.postponed: list[GuardedChange] = []
+        self._given_up = [change for change in changes if change.is_given_up]
         self.closing: dict[str, str] = {}
         by_id: dict[str, list[GuardedChange]] = defaultdict(list)
         for change in changes:
-            by_id[change.subject.id].append(change)
+            by_id[change.subject.id].append(self._name_inheritance(change))
         removed = {it.id for it in verdicts.removed}
         for host in verdicts.removed:
             if isinstance(host, HostSubject):
@@ -103,11 +103,43 @@ class Deletions:
                 by_id[host.id] = self._of_replacement(host, by_id[host.id])
         self.changes = [change for of_subject in by_id.values() for change in of_subject]
 
+    def update_moves(
+        self, held: Sequence[GuardedChange], approved: Sequence[GuardedChange]
+    ) -> list[GuardedChange]:
+        """Return the held changes, with the move of each deleted host as that of a free name."""
+        removed = {host.id for host in self._verdicts.removed}
+        deleted = removed & ids_of(change for change in approved if change.loses)
+        updated = [change for change in held if change.subject.id not in deleted]
+        for host in (move.subject for move in self._given_up):
+            if isinstance(host, HostSubject) and host.id in deleted:
+                entry = with_protection_by_others(host.entry, host.approved)
+                if move := replace(host, entry=entry, live=None, objects=()).planned_move():
+                    updated.append(replace(move, is_given_up=True))
+        return updated
+
+    def _name_inheritance(self, change: GuardedChange) -> GuardedChange:
+        """Return the move of a host that its owner has given up, with what the new owner gets.
+
+        Any other change is returned as it is.
+        """
+        host = change.subject
+        if not (change.is_given_up and isinstance(host, HostSubject)) or _is_replaced(host):
+            return change
+        loss = self._loss(host)
+        if not loss or self._verdicts.is_deleted_on_purpose(host):
+            return change
+        unread = ("whatever pic failed to read",) if loss.read_failure else ()
+        reason = (
+            f"{change.reason}. If you approve, that namespace gets the host's resource with"
+            f" {enumerated((*loss.words, *unread))}"
+        )
+        return replace(change, reason=reason, loses=loss.in_digest)
+
     def _of_removal(self, host: HostSubject, changes: list[GuardedChange]) -> list[GuardedChange]:
         """Return the changes to hold for a host that no source keeps, given those found so far.
 
-        If the removal would pass, but would lose something, a held deletion replaces `changes`.
-        Those are then added to `postponed`.
+        If the removal would pass, but would lose something, its deletion is held. A move to
+        another namespace is offered beside it, unless that needs a new resource anyway.
         """
         if any(it.verdict in REMOVALS for it in changes):
             return [self._held_anyway(it, host) for it in changes]
@@ -116,13 +148,13 @@ class Deletions:
         loss = self._loss(host)
         if not loss:
             return changes
-        self.postponed += changes
         if not host.is_closed:
             self.closing[host.id] = f"{host.entry.since}/{host.entry.serial}"
         cause = self._desired.removal_reasons.get(host.live.key)
         why = cause.text if cause else "only another namespace asks for the host"
-        reason = f"{why}. Deleting the host {loss}. {_UNDO_REMOVAL}"
-        return [self._held_deletion(host, reason, loss)]
+        can_move = any(change.is_given_up and change.loses for change in changes)
+        reason = f"{why}. Deleting the host {loss}. {_MOVE_INSTEAD if can_move else _UNDO_REMOVAL}"
+        return [*(changes if can_move else ()), self._held_deletion(host, reason, loss)]
 
     def _held_anyway(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
         """Return a removal that is held for another cause, with what its approval would lose.

@@ -38,6 +38,7 @@ from pic.planning.guard import (
 from pic.planning.guard.approvals import SETTING, Approvals
 from pic.planning.guard.deletions import Deletions
 from pic.planning.guard.digests import Digests
+from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import (
     REMOVALS,
@@ -132,6 +133,8 @@ class _Guard:
         routes_at_proxy = self._shared_host_guard.routes if self._shared_host_guard else None
         self._digests = Digests(request, routes_at_proxy, next_entries={})
         self._approvals = Approvals(request, self._digests, desired)
+        losing_filters = self._shared_host_guard.losing_filters if self._shared_host_guard else ()
+        self._edits = ExplicitEdits(request, self._hosts, desired, losing_filters)
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones.
@@ -165,9 +168,7 @@ class _Guard:
                 break
             approved = passing
         held = [self._with_joint_note(it, given_digests) for it in held]
-        # Another namespace gets a closed host only as a new resource, in a later run.
-        deleted = ids_of(it for it in approved if it.closes)
-        held += [it for it in findings.deletions.postponed if it.subject.id in deleted]
+        held = findings.deletions.update_moves(held, approved)
         approved_ids = ids_of(approved).union(self._desired.approved_owners) - stuck_moves.keys()
         return _Decision(
             of_hosts=findings.of_hosts,
@@ -229,7 +230,9 @@ class _Guard:
         `approved_moves` has the ids of the hosts and records whose move is approved.
         """
         request = self._request
-        of_hosts = Verdicts(request, self._hosts, self._desired, approved_moves)
+        of_hosts = Verdicts(
+            request, self._hosts, self._desired, approved_moves, self._edits.is_explicit
+        )
         of_records = Verdicts(request, self._records, self._desired, approved_moves)
         changes = of_hosts.changes + of_records.changes
         if self._shared_host_guard:
@@ -354,6 +357,10 @@ class _Guard:
             marks=hold_marks.after(request, decision.held, builder, hosts, self._records),
             default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
             closed=builder.closed,
+            annotations=self._edits.record(builder),
+            former_annotations={
+                host: self._edits.find_baseline(host) for host in ids_of(of_hosts.auto_approved)
+            },
         ).register(builder.resources, builder.records, removed_by)
 
     def _removed_by(self, decision: _Decision, builder: PlanBuilder) -> dict[str, GoneBy]:
@@ -391,6 +398,7 @@ class _Guard:
         widened_hosts.report_unapproved(
             request, decision.of_hosts.unapproved_widenings, resources, notices
         )
+        widened_hosts.report_auto_approved(decision.of_hosts.auto_approved, resources, notices)
         if self._shared_host_guard:
             self._shared_host_guard.warn(resources, digests)
         reported = _reported(held_changes, digests, decision.stuck_moves)

@@ -16,6 +16,9 @@ from pic.model.plan import Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, bucket_of
 from pic.planning.desired import Desired, RefusedClaim
+from pic.planning.guard.explicit_edits import ExplicitEdits
+from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.subjects import HostSubjects
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
@@ -30,6 +33,7 @@ _SMALL_SHARE_BYTES = 32_000
 # What an entry may gain in any case: a login, a block, and the time and cause of a removal.
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
+_SOURCE_BYTES = 350  # the most that the annotations of one source add to an entry
 _LIST_ITEM_BYTES = 64  # about what one tenant, or one approval at a proxy, adds to an entry
 
 
@@ -46,6 +50,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     inventory = Inventory(request.snapshot.live, memory)
     resources = {it.host: it for it in desired.resources}
     records = {record_id(it): it for it in desired.records}
+    edits = ExplicitEdits(request, HostSubjects(request, inventory, resources), desired)
     builder = RegisterBuilder(
         memory=memory,
         inventory=inventory,
@@ -53,10 +58,12 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
         cluster_id=request.snapshot.cluster_id,
         serials={},
         gateways=desired.gateways,
+        annotations=edits.record(PlanBuilder(resources, records)),
     )
     register = builder.register(resources, records, reasons={})
     ingresses = request.snapshot.sources_by_key()
     obstacles = dict(desired.obstacles)
+    readable_sources = dict(desired.readable_sources)
     refused = list(desired.refused_records)
     buckets = register.by_bucket().values() if register else ()
     for entries in buckets:
@@ -71,6 +78,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
             if isinstance(entry, HostEntry):
                 owners = _keep_host(resources, entry.host, old, inventory).owners
                 obstacles.setdefault(entry.host, problem.stop)
+                readable_sources.pop(entry.host, None)  # The entry keeps its old annotations.
             else:
                 owners = _keep_record(records, entry.record, old).owners
             for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
@@ -82,6 +90,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
         resources=tuple(resources.values()),
         records=tuple(records.values()),
         obstacles=obstacles,
+        readable_sources=readable_sources,
         refused_records=tuple(refused),
     )
 
@@ -141,6 +150,8 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     for host, entry in register.hosts.items():
         if entry.unmanaged is not OPEN:
             extra_bytes[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
+    for host, sources in desired.readable_sources.items():
+        extra_bytes[host] += _SOURCE_BYTES * len(sources)
     bucket_bytes: Counter[str] = Counter()
     for host in {*register.hosts, *(it.host for it in desired.resources)}:
         bucket_bytes[bucket_of(host)] += _PLAIN_ENTRY_BYTES + extra_bytes[host]
@@ -189,7 +200,7 @@ def _long_parts(entry: AnyEntry) -> tuple[object, ...]:
     """Return the fields of an entry that can grow by more than the bytes reserved for it."""
     if isinstance(entry, RecordEntry):
         return entry.namespace, entry.source
-    return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants
+    return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants, entry.annotations
 
 
 def _left_out(fixed: list[AnyEntry], changes: list[EntryChange]) -> Iterator[EntryChange]:

@@ -406,7 +406,7 @@ class GuardedChange:
             such a change is deployed during its hold.
         only_drops_paths: Whether it is a take-over that waits for nothing but a dropped path.
         closes: Whether it is a deletion for which the host is closed during the hold.
-        loses: What its approval deletes that pic cannot make again, in the words of `reason`.
+        loses: What its approval deletes, or gives to another namespace, that pic cannot make again.
         meanwhile: What becomes of the subject during the hold, such as "stays as it is"; empty if
             the usual words for the verdict apply.
         is_withheld: Whether the host is blocked or unpublished during the hold.

@@ -13,7 +13,7 @@ the settings. If a run exceeds a limit, all its changes of that kind need an app
   Secret of another namespace has the verdict `MOVED`, but moves no host.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core import wording
@@ -35,6 +35,7 @@ from pic.planning.guard.subjects import (
 )
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import PlanRequest
+from pic.settings.parse import AutoApprove, Tenants
 from pic.settings.ports import allows
 
 _AWAITED = (
@@ -52,6 +53,8 @@ class Verdicts:
         nothing_survives: Whether every live subject would be removed, and none of their sources
             gets another. Such a run is refused.
         unapproved_widenings: The widenings that the limit lets through without an approval.
+        auto_approved: The widenings that `pic:autoApprove` lets through. `is_explicit` says for
+            which hosts it may.
         changes: The changes that need an approval.
     """
 
@@ -61,7 +64,9 @@ class Verdicts:
         subjects: HostSubjects | RecordSubjects,
         desired: Desired,
         approved_moves: Collection[str] = (),
+        is_explicit: Callable[[str], bool] = lambda _host: False,
     ) -> None:
+        self._is_explicit = is_explicit
         self._request = request
         self._desired = desired
         self._subjects = subjects
@@ -74,6 +79,7 @@ class Verdicts:
         self.removed: list[Subject] = list(subjects.removed(staying))
         self.nothing_survives = self._removes_everything(staying)
         self.unapproved_widenings: list[GuardedChange] = []
+        self.auto_approved: list[GuardedChange] = []
         max_retargeted = self._limits.retargeted(subjects.count)
         self.changes = [
             *self._moves,
@@ -178,19 +184,10 @@ class Verdicts:
         return subject.id == api_host.of(self._request.settings)
 
     def _moved(self) -> Iterator[GuardedChange]:
-        """Yield each change that takes a subject, its tunnel or its Secret to another namespace.
-
-        If `pic:hostPolicy` is set, it decides which namespace may have a host. The move of a host
-        then yields nothing, unless its old source may still arrive (`is_awaited`).
-        """
+        """Yield each move of a subject, its tunnel or its Secret to another namespace."""
         for subject in self._subjects.known.values():
             if move := subject.planned_move():
-                if subject.is_awaited:
-                    # The old source may still arrive, so its owner may still want the subject.
-                    yield replace(move, ignores_limit=True)
-                # `pic:hostPolicy` does not cover ports.
-                elif self._request.settings.host_policy is None or subject.port:
-                    yield self._with_reservation(move)
+                yield from self._judge_move(move)
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
                 yield GuardedChange(
@@ -205,6 +202,21 @@ class Verdicts:
             if secrets := subject.foreign_secrets():
                 yield _foreign_secrets_change(subject, secrets)
 
+    def _judge_move(self, move: GuardedChange) -> Iterator[GuardedChange]:
+        """Yield the move of a subject, unless `pic:hostPolicy` alone decides it."""
+        subject = move.subject
+        settings = self._request.settings
+        is_inherited = subject.is_closed and self._subjects.is_given_up(subject.id)
+        if is_inherited and (subject.is_awaited or settings.tenants is not Tenants.ONE):
+            # Another team would get the password and the share links of the old owner.
+            yield replace(move, ignores_limit=True, is_given_up=True)
+        elif subject.is_awaited:
+            # The old source may still arrive, so its owner may still want the subject.
+            yield replace(move, ignores_limit=True)
+        # `pic:hostPolicy` does not cover ports.
+        elif settings.host_policy is None or subject.port:
+            yield self._with_reservation(move)
+
     def _with_reservation(self, move: GuardedChange) -> GuardedChange:
         """Return a move that also says whether its old owner has given the subject up.
 
@@ -216,7 +228,7 @@ class Verdicts:
         return replace(move, reason=reason, is_given_up=self._subjects.is_given_up(move.subject.id))
 
     def _widened(self) -> list[GuardedChange]:
-        """Return the widenings to hold, and put the others into `unapproved_widenings`.
+        """Return the widenings to hold, and note which setting lets each of the others through.
 
         DNS records have no access, so for them the result is empty.
         """
@@ -232,6 +244,10 @@ class Verdicts:
         changes = list(widened_hosts.changes(self._request, hosts, moving, self._desired))
         if not changes:
             return []
+        explicit = set(filter(self._is_explicit, ids_of(changes)))
+        if self._request.settings.auto_approve is AutoApprove.EXPLICIT:
+            self.auto_approved = [change for change in changes if change.subject.id in explicit]
+            changes = [change for change in changes if change.subject.id not in explicit]
         # The limit is a share of the protected hosts: those that the policy without any protection,
         # `OPEN`, would widen.
         protected_count = sum(
@@ -241,7 +257,13 @@ class Verdicts:
         # The approval of a move also covers the host's access in the new namespace.
         held_or_approved = ids_of(held) | self._desired.approved_moves.keys()
         self.unapproved_widenings = [it for it in changes if it.subject.id not in held_or_approved]
-        return held
+        hint = f"With {wording.setting('autoApprove')} set to explicit, pic would deploy this edit"
+        return [
+            replace(change, reason=f"{change.reason}. {hint}")
+            if change.subject.id in explicit
+            else change
+            for change in held
+        ]
 
     def _held_by_limit(
         self, changes: Iterable[GuardedChange], limit: float, setting: str

@@ -443,20 +443,41 @@ def report_unapproved(
     """Warn of each widening that a run deploys only because `pic:maxWeakened` is not set."""
     if request.settings.max_weakened is not None or request.protects_only:
         return
-    for change in unapproved_widenings:
-        subject = change.subject
-        host = change.subject.id
-        if not isinstance(subject, HostSubject) or host not in declared:
-            continue
-        after = effective_access.after(declared[host], subject.current)
-        if not needing_approval(subject.approved, after):
-            continue  # another held change keeps its access
+    for subject, _ in _list_deployed_widenings(unapproved_widenings, declared):
+        host = subject.id
         message = (
             f"{host} lets more visitors in without an approval, because"
             f" {wording.setting('tenants')} is one and {wording.setting('maxWeakened')} is not"
             f" set. To hold such changes, set {wording.setting('maxWeakened')} to 0"
         )
         notices.put(Notice(Reason.OPENED_UNAPPROVED, subject.about, message, host))
+
+
+def report_auto_approved(
+    approved: Sequence[GuardedChange], declared: Mapping[str, Resource], notices: NoticeLog
+) -> None:
+    """Name each widening that a run deploys because `pic:autoApprove` has approved it."""
+    for host, found in _list_deployed_widenings(approved, declared):
+        phrases = [
+            f"{widening.token} removed" if widening.token in (LOGIN, BLOCK) else widening.token
+            for widening in found
+        ]
+        message = (
+            f"{wording.setting('autoApprove')} has approved an edit of {host.id} that lets more"
+            f" visitors in: {', '.join(phrases)}"
+        )
+        notices.put(Notice(Reason.AUTO_APPROVED, host.about, message, host.id))
+
+
+def _list_deployed_widenings(
+    passing: Sequence[GuardedChange], declared: Mapping[str, Resource]
+) -> Iterator[tuple[HostSubject, list[Widening]]]:
+    """Yield the host of each change with its widenings, unless another hold keeps its access."""
+    for name, host in {change.subject.id: change.subject for change in passing}.items():
+        if isinstance(host, HostSubject) and name in declared:
+            after = effective_access.after(declared[name], host.current)
+            if found := needing_approval(host.approved, after):
+                yield host, found
 
 
 def supported_by_crd(

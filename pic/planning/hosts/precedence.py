@@ -195,7 +195,6 @@ class _Settler:
             claims.sort(key=lambda claim: claim.ingress.age)
         claimed = ClaimedHost(host, tuple(claims))
         entry = memory.entry(host)
-        claimed = _without_heirs(claimed, entry, inventory)
         if has_several:
             claimed = _without_foreign_routes(
                 _without_gateway_namespace(claimed, inventory, memory)
@@ -238,24 +237,6 @@ class _Settler:
             # A login or a block that an owner asks for counts even if that claim has lost.
             return tenancy.closed_by_owners(claimed, competing_claims)
         return claimed
-
-
-def _without_heirs(
-    claimed: ClaimedHost, entry: HostEntry | None, inventory: Inventory
-) -> ClaimedHost:
-    """Return a closed host without its claims, if only other namespaces than its owners have any.
-
-    They would otherwise get its resource, with the password and the share links of the owners.
-    """
-    if entry is None or not (entry.closed and inventory.ours_for(claimed.host)):
-        return claimed
-    if not entry.owners or any(it.is_of(entry.owners) for it in claimed.claims):
-        return claimed
-    message = (
-        f"{claimed.host} belongs to {entry.owners_in_words}, and is closed. Another namespace can"
-        " get it only after the platform team has approved its removal"
-    )
-    return claimed.refusing(claimed.claims, message)
 
 
 def _with_one_namespace(

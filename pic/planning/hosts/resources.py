@@ -157,6 +157,11 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         protection_requests={
             host.claimed.host: host.protection_request for host in hosts if host.protection_request
         },
+        readable_sources={
+            claimed.host: [claim.ingress.key for claim in claimed.claims + claimed.losing_claims]
+            for claimed in claimed_hosts
+            if not claimed.has_error
+        },
         requested_access={
             it.claimed.live.key: it.requested for it in hosts if it.claimed.live and it.requested
         },

@@ -24,6 +24,7 @@ from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
+    AccessAnnotations,
     AnyEntry,
     Bucket,
     GoneBy,
@@ -54,6 +55,8 @@ _UNVERSIONED = (
     "shared",
     "login_by_default",
     "reopened",
+    "annotations",
+    "former_annotations",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -105,6 +108,7 @@ class RegisterBuilder:
         marks: The flags for the field `held` of each entry, such as `weakened:5`, by its name.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
         closed: The entry of each closed host, which does not follow from its declaration.
+        annotations: The field of that name of each entry, by host, like `former_annotations`.
     """
 
     memory: Memory
@@ -128,6 +132,8 @@ class RegisterBuilder:
     marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     default_logins: Collection[str] = ()
     closed: Mapping[str, HostEntry] = field(default_factory=dict)
+    annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
+    former_annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
 
     def register(
         self,
@@ -247,6 +253,8 @@ class RegisterBuilder:
             last_move=moves.recorded(resource, lives, self.memory),
             requires_login=resource.requires_login,
             reopened=bool(lives) and self._reopens(host),
+            annotations=self.annotations.get(host, {}),
+            former_annotations=self.former_annotations.get(host, {}),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
         if old and all(serialise.deployed_hash(it.spec_hash) for it in (old, entry)):
@@ -531,14 +539,14 @@ class RegisterBuilder:
 
 
 def _without_needless_change(new: HostEntry, old: HostEntry | None) -> HostEntry:
-    """Return the new entry, or the old one if the new only clears `last_move` and `reopened`.
+    """Return the new entry, or the old one if the new only clears the notes on the last write.
 
-    These two fields matter only until a move or the lifting of a block is finished. Clearing them
-    is not worth a deployment.
+    Those matter only until that write is finished. Clearing them is not worth a deployment.
     """
-    if old is None or not (old.last_move or old.reopened):
+    if old is None or not (old.last_move or old.reopened or old.former_annotations):
         return new
-    return old if new == replace(old, last_move=None, reopened=False) else new
+    cleared = replace(old, last_move=None, reopened=False, former_annotations={})
+    return old if new == cleared else new
 
 
 def _former_uid(resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]) -> str:

@@ -83,6 +83,12 @@ class SharedHostGuard:
             if not stays_closed:
                 self._judge(planned)
 
+    @property
+    def losing_filters(self) -> set[str]:
+        """The hosts that lose or bypass a filter of their proxy, without an approval so far."""
+        found = (*self.changes, *self.offers)
+        return {change.subject.id for change in found if change.verdict is Verdict.WEAKENED}
+
     def routes(self, resource: Resource) -> list[str]:
         """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
         virtual_host = self._virtual_hosts.at(resource)

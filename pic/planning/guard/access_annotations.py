@@ -1,0 +1,72 @@
+"""Reduces the annotations about a host's access to the short form that the register keeps.
+
+A switch keeps its value, and any other annotation gets a hash of its parsed value. So a new
+spelling of the same value is no edit.
+"""
+
+from collections.abc import Iterable
+
+from pic.model.access import Access
+from pic.model.ingress import Ingress
+from pic.model.notices import digest_of
+from pic.model.register import AccessAnnotations
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import IngressOptions, Switch
+from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN, VISIBILITY
+
+SSO = "sso"
+BLOCK = "block-access"
+PROVIDER = "sso-provider"
+ON = "true"
+# It also stands for `visibility: public`.
+OFF = "false"
+# pic applies the switch because of another annotation, a misspelt key or an unreadable value.
+IMPLIED = "implied"
+
+
+def summarise(sources: Iterable[Ingress]) -> AccessAnnotations:
+    """Return the annotations about access of some Ingresses, routes and Gateways."""
+    return {identify(source): _summarise_source(source) for source in sources}
+
+
+def identify(source: Ingress) -> str:
+    """Return the key of a source in a summary."""
+    return _hash(source.about.title)
+
+
+def _summarise_source(source: Ingress) -> dict[str, str]:
+    options = annotations.read(source.annotations, source.labels, source.namespace)
+    if options is annotations.NO_OPTIONS:
+        return {}
+    return _read_switches(source, options) | _hash_values(options.access)
+
+
+def _read_switches(source: Ingress, options: IngressOptions) -> dict[str, str]:
+    values = {}
+    switches = {SSO: options.sso, BLOCK: options.block_access, REQUIRE_LOGIN: options.require_login}
+    for name, is_applied in switches.items():
+        written = annotations.switch(source.annotations, f"{PREFIX}{name}")
+        if written is Switch.OFF:
+            values[name] = OFF
+        elif is_applied:
+            values[name] = ON if written is Switch.ON else IMPLIED
+    if f"{PREFIX}{VISIBILITY}" in source.annotations:
+        values[VISIBILITY] = ON if options.access.private else OFF
+    return values
+
+
+def _hash_values(access: Access) -> dict[str, str]:
+    values = {}
+    for part, name in PASSING.items():
+        value = getattr(access, part)
+        if isinstance(value, tuple):
+            values[name] = _hash(*value)
+        elif isinstance(value, str):
+            values[name] = _hash(value)
+    if provider := access.pass_through.provider:
+        values[PROVIDER] = _hash(provider)
+    return values
+
+
+def _hash(*values: object) -> str:
+    return digest_of(*map(str, values))[:8]
