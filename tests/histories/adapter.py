@@ -24,7 +24,7 @@ from pic.core import envelope, http, logs, yaml_text
 from pic.core.errors import EngineError, PicError
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
-from pic.engine.outcome.events import Outcome
+from pic.engine.outcome.events import AbortedError, Outcome
 from pic.pangolin_api import plugin
 from pic.pihole import plugin as pihole_plugin
 from pic.run import stack_config
@@ -233,7 +233,9 @@ class _Engine(Engine):
         for line in applier.events:
             outcome.add_line(line)
         if applier.error and not outcome.failures:
-            raise EngineError(str(applier.error))
+            if operation == "up" and outcome.steps:
+                raise AbortedError(applier.error, outcome)
+            raise EngineError(applier.error)
         return outcome
 
     def _start(self, variables, package, configuration):

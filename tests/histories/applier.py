@@ -198,6 +198,7 @@ class Operation(mocks.MockMonitor):
             self._step("update", urn, lambda: self._update(old, new))
         else:
             old.update(new)
+            self._step("same", urn, lambda: None)
 
     def _delete_the_rest(self):
         """Delete what was replaced or not registered, but nothing that a failed resource needs."""

@@ -24,6 +24,7 @@ from pic.planning.changes import Changes
 from pic.planning.classification import classify, newly_public
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.layout import blocks, groups
+from pic.report.layout.blocks import sentence
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import STILL_SERVED, View
@@ -111,7 +112,7 @@ def conclude(
         _print_going(output, context)
         return
     # First, so that a run with an error shows it too.
-    _print_held(output, result.changes.held)
+    _print_held(output, list_holds_in_force(result))
     _log_outcome(output, context, result, result.outcome)
     if result.outcome.is_unregistered:
         raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
@@ -149,9 +150,11 @@ def _end(
     if output.options.verbose and (counts := counts_as_text(bookkeeping)):
         output.line(f"Of the register, the providers and the stack itself: {counts}.")
     if result.error:
-        output.line(f"Done before the error: {counts_as_text(changed)}.")
+        output.line(f"Done before the error: {counts_as_text(changed) or 'nothing'}.")
+        if result.unfinished:
+            output.line(sentence(_describe_unfinished(result)), logs.ERROR)
         raise result.error
-    if result.failures:
+    if not result.is_whole:
         raise _failure(result)
     if left:
         raise FailedError(
@@ -184,7 +187,7 @@ def _print_changes(
     output: Output, context: RunContext, result: DeployResult, outcome: Outcome
 ) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
-    failed = {failure.host for failure in result.failures}
+    failed = {failure.host for failure in result.failures} | result.unfinished
     changes = made(result)
     # Without a register, only the engine knows what Kubernetes has deleted.
     deleted = set(outcome.hosts("delete")) & outcome.taken
@@ -209,7 +212,15 @@ def made(result: DeployResult) -> Changes:
     """Return the planned changes that the engine has made."""
     taken = result.outcome.taken if result.outcome else frozenset()
     failed = {failure.host for failure in result.failures}
-    return _without(result.changes, failed | (result.changes.names - taken))
+    return _without(result.changes, failed | result.unfinished | (result.changes.names - taken))
+
+
+def list_holds_in_force(result: DeployResult) -> Sequence[Held]:
+    """Return the held changes, but none that would call a host closed before it is."""
+    if result.outcome and result.outcome.is_unregistered:
+        return result.changes.held  # The error says that no host has changed.
+    unfinished = result.unfinished
+    return [held for held in result.changes.held if held.host not in unfinished]
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:
@@ -368,12 +379,23 @@ def causes(failures: tuple[Failure, ...]) -> list[str]:
     return [f"{listed(names)} {cause}" for cause, names in hosts.items()]
 
 
+def _describe_unfinished(result: DeployResult) -> str:
+    names = sorted(result.unfinished)
+    count = blocks.counted(len(names), "change")
+    return f"the run ended early, and left {count} unfinished: {listed(names)}"
+
+
 def _failure(result: DeployResult) -> FailedError:
     failures = result.failures
     only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
     noun = noun if len(failures) == 1 else f"{noun}s"
     summary = f"{len(failures)} {noun} failed"
+    if result.outcome and result.unfinished:
+        lines = [_describe_unfinished(result), *result.outcome.abort_reasons]
+        if failures:
+            lines = [f"{summary}:", *causes(failures), sentence(lines[0]), *lines[1:]]
+        return FailedError("\n".join(lines))
     if result.changes.names.difference(it.host for it in failures):
         summary += "; the others are done"
     message = "\n".join([f"{summary}:", *causes(failures)])

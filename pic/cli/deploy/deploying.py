@@ -236,6 +236,7 @@ def write_report(
     if result:
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
         body |= present({"bookkeeping": counting.of_result(result)[1]})
+        body |= present({"unfinished": sorted(result.unfinished)})
     if record.for_watcher:
         body["log"] = [asdict(line) for line in record.for_watcher]
     if context and not error:

@@ -94,8 +94,7 @@ def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -
         except (FailedError, TargetError) as error:
             # The exit code is that of the refusal.
             logs.log(logs.ERROR, exits.message_of(error, output.options))
-        done = result.outcome.taken.difference(result.reasons) if result.outcome else ()
-        final.raise_refusal(done)
+        final.raise_refusal(conclusion.made(result).names)
     if not output.is_watched:
         conclusion.say_if_none_exposed(final.context)
     conclusion.conclude(output, final.context, result)

@@ -69,7 +69,7 @@ def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
         return
     plan = record.context.plan
     held = record.result.changes.held
-    yield text.render_held(held)
+    yield text.render_held(conclusion.list_holds_in_force(record.result))
     yield text.render_warnings(list(groups.besides(held, plan.notices)))
     yield text.render_changes(conclusion.made(record.result)) or "No host has changed."
 

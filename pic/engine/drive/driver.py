@@ -81,8 +81,10 @@ def up(
         whole = EnginePass(context, state, final)
         result = Passes(engine, whole, tell, full or not settings.full_hours).run(released, outputs)
         # After an error, a host may only have been imported.
-        done = result.outcome.done if result.outcome and not result.error else ()
-        is_whole = not (result.failures or result.error)
+        done = (
+            result.outcome.done - result.unfinished if result.outcome and not result.error else ()
+        )
+        is_whole = result.is_whole
         write_record.end(context, result.reasons, done, write_record.LOG, is_whole=is_whole)
     finally:
         _prune(engine, settings, warn)
@@ -145,7 +147,7 @@ def destroy(
             result = result_of(removal, context, until_failure(passes))
         finally:
             _prune(engine, settings, warn)
-        is_whole = not (result.failures or result.error)
+        is_whole = result.is_whole
         write_record.end_destroy(
             replace(context, changes=removal), result.reasons, is_whole=is_whole
         )

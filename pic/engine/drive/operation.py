@@ -16,7 +16,7 @@ from pic.core import logs, wording
 from pic.core.errors import EngineError, LockedError
 from pic.engine.drive import automation, private_kubeconfig
 from pic.engine.drive.stack import Stack
-from pic.engine.outcome.events import Outcome
+from pic.engine.outcome.events import AbortedError, Outcome
 
 
 @dataclass
@@ -74,7 +74,7 @@ class Runner:
             record.discard()
         elif operation == "preview":
             outcome.note_preview_failures()
-        self._check(outcome, "\n".join(errors).strip())
+        self._check(operation, outcome, "\n".join(errors).strip())
         return outcome
 
     def _begin_record(self, operation: str) -> Recording:
@@ -95,7 +95,7 @@ class Runner:
         ) as path:
             yield {**self.engine.environment, "KUBECONFIG": str(path)}
 
-    def _check(self, outcome: Outcome, stderr: str) -> None:
+    def _check(self, operation: str, outcome: Outcome, stderr: str) -> None:
         self.engine.check_interrupted()
         if self.engine.command.code == 0 and not outcome.is_understood:
             raise EngineError(
@@ -122,7 +122,10 @@ class Runner:
                 " pulumi-kubernetes. Run pulumi plugin install resource kubernetes VERSION, or"
                 " install that package in a version that pulumi plugin ls shows"
             )
-        raise EngineError(errors.removeprefix("error: "))
+        errors = errors.removeprefix("error: ")
+        if operation == "up" and outcome.steps:
+            raise AbortedError(errors, outcome)
+        raise EngineError(errors)
 
     def _locked(self, owners: Sequence[locks.Lock]) -> LockedError:
         message = _lock_message(self.engine.stack, owners, self.engine.judge())

@@ -24,7 +24,7 @@ from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.scope import Scope
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.preview import preview
-from pic.engine.outcome.events import DeployResult, Outcome
+from pic.engine.outcome.events import AbortedError, DeployResult, Outcome
 from pic.engine.prepare import kept_resources, last_run, repair
 from pic.model.plan import record_id
 from pic.planning.changes import Changes
@@ -164,13 +164,16 @@ def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) 
     """Run passes, and return what all of them did.
 
     Raises:
-        PicError: A pass could not do its work, and no earlier pass changed anything.
+        PicError: A pass could not start, and no earlier pass changed anything.
     """
     done = Outcome()
-    error = None
+    error: PicError | None = None
     try:
         for outcome in passes:
             done = outcome.including(done)
+    except AbortedError as aborted:
+        done = aborted.outcome.including(done)
+        error = aborted
     except PicError as raised:
         if not done.changed:
             raise

@@ -9,11 +9,11 @@ from dataclasses import dataclass, field
 
 from pic.backend.obstacles import STACK_TYPE, is_bookkeeping
 from pic.core import envelope
-from pic.core.errors import FailureClass, PicError, TargetError
+from pic.core.errors import EngineError, FailureClass, PicError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import KIND, RECORD_TYPE, is_host
+from pic.model.plan import KIND, RECORD_TYPE, is_host, record_id
 from pic.planning.changes import Changes
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target
@@ -35,6 +35,8 @@ WORDS = {
 REPLACEMENT_PARTS = ("delete-replaced", "replace")
 # The summary counts every step of these operations. It counts a replacement once, as `replace`.
 _SUMMED = frozenset({"create", "delete", "import", "replace", "update"})
+# The last word of an engine that has run to its end, although steps have failed.
+_CLOSING_LINE = "update failed"
 
 # What the engine writes before the error of a preview, a hook, or a resource changed in part.
 _PREAMBLE = re.compile(
@@ -210,7 +212,11 @@ class Outcome:
     @property
     def taken(self) -> frozenset[str]:
         """The hosts and the ids of the records for which the engine has taken a step."""
-        urns = (urn for op in self.steps if op not in UNCHANGED for urn in self.succeeded(op))
+        return self.find_succeeded_names(*(op for op in self.steps if op not in UNCHANGED))
+
+    def find_succeeded_names(self, *operations: str) -> frozenset[str]:
+        """Return the hosts and the ids of the records for which one of the operations succeeded."""
+        urns = (urn for op in operations for urn in self.succeeded(op))
         # The name of an untracked host has its object after the host.
         return frozenset(
             host_of(it).partition("/")[0] if is_host(it) else host_of(it) for it in urns
@@ -300,6 +306,23 @@ class Outcome:
             if not urn or host_of(urn) not in failed:
                 yield from (envelope.unpack(it)[0] for it in messages)
 
+    @property
+    def abort_reasons(self) -> list[str]:
+        """The errors of the engine that are not explained by a failed step."""
+        return [message for message in self.other_errors() if message != _CLOSING_LINE]
+
+
+class AbortedError(EngineError):
+    """The engine has given up in the middle of a deployment, although no step has failed.
+
+    Attributes:
+        outcome: What it had done until then.
+    """
+
+    def __init__(self, message: str, outcome: Outcome) -> None:
+        super().__init__(message)
+        self.outcome = outcome
+
 
 def _is_pardoned(urn: str, failure: Failure) -> bool:
     # The namespace of the register must exist, so what fails there is no object of a tenant.
@@ -357,7 +380,7 @@ class DeployResult:
         outcome: What the engine did in all passes; None if nothing had to be done, so none ran.
         unread_targets: The targets that did not answer, with the reason. pic leaves what they hold
             as it is.
-        error: Why a later pass could not do its work, although an earlier one changed something.
+        error: Why a pass was aborted, or could not start after an earlier one changed something.
         withheld: The hosts that the run could not make, because Kubernetes is still deleting the
             object that has them.
         full_at: When a full pass has to check the targeted ones, in RFC 3339; empty for never.
@@ -376,6 +399,31 @@ class DeployResult:
     def failures(self) -> tuple[Failure, ...]:
         """The resources that failed, and those that wait for an object to go."""
         return (*(self.outcome.failures if self.outcome else ()), *self.withheld)
+
+    @property
+    def unfinished(self) -> frozenset[str]:
+        """The hosts and records whose change has not failed, but was not seen to end either.
+
+        Only an engine that succeeds vouches for all changes. Otherwise each needs its last step.
+        """
+        outcome = self.outcome
+        if outcome is None or not (self.error or outcome.failed_urns):
+            return frozenset()
+        last_steps = ["create", "create-replacement", "update"]
+        if not (self.error or outcome.abort_reasons):
+            # After an abort, an update may still have been due after these.
+            last_steps += ["import", "import-replacement", "same"]
+        removals = {live.host for live in self.changes.removed}
+        removals.update(map(record_id, self.changes.records.removed))
+        written = outcome.find_succeeded_names(*last_steps) - removals
+        deleted = outcome.find_succeeded_names("delete", "delete-replaced") & removals
+        failed = {failure.host for failure in (*self.failures, *outcome.pardoned)}
+        return self.changes.names - written - deleted - failed
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether the run has made every change that it set out to make."""
+        return not (self.failures or self.error or self.unfinished)
 
     @property
     def reasons(self) -> dict[str, str]:

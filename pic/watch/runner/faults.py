@@ -37,7 +37,8 @@ def of_run(report: Raw, targets: Sequence[str]) -> dict[str, Fault]:
         failures = []
     if faults := _of_targets(failures):
         return faults
-    if code == 0 or is_refusal(report) or (code == FailedError.exit_code and failures):
+    is_expected = is_refusal(report) or (code == FailedError.exit_code and failures)
+    if code == 0 or (is_expected and not report.get("unfinished")):
         return {}
     cause = text(report.get("error")) or "the run ended without a report"
     if code == EngineError.exit_code:

@@ -68,14 +68,15 @@ def _parse(raw: Raw, exit_code: int) -> RunReport:
     waits = [
         integer(it.get("retryAfter")) or 0 for it in failures if it.get("class") == RATE_LIMITED
     ]
+    unfinished = frozenset(map(text, sequence(raw.get("unfinished"), "unfinished")))
     return RunReport(
         exit_code,
         retry_after=max(waits, default=None),
-        temporary=_is_temporary(exit_code, classes),
+        temporary=bool(unfinished) or _is_temporary(exit_code, classes),
         deployed=mapping(raw.get("deployed"), "deployed") or None if exit_code == 0 else None,
         raw=raw,
         lines=tuple(_line(mapping(it, "log[]")) for it in sequence(raw.get("log"), "log")),
-        failed_hosts=frozenset(text(failure.get("host")) for failure in failures),
+        failed_hosts=unfinished.union(text(failure.get("host")) for failure in failures),
     )
 
 

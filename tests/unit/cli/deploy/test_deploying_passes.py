@@ -77,6 +77,7 @@ def test_25_a_run_whose_last_pass_cannot_start_reports_what_was_done_before(
     code, out, err = run_pic(capsys, "up", "--report", "report.json")
 
     assert code == 5
-    assert says(out, *CHANGES)
+    assert says(out, *CREATED, OLD, "prod/web")
+    assert STILL_SERVED not in out, "the old host was only imported, and is not removed yet"
     assert says(err, "the backend is gone")
     assert report_of(root) == ({"create": 1, "import": 1}, "the backend is gone", "unreachable")
