@@ -320,6 +320,7 @@ class LiveResource(HostOrPort):
         ambiguity: Why a second resource with its host may decide who gets in; empty without one.
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         lock_ids: The id of its password, PIN code and basic authentication, by lock.
+        former_host: The host that its marker still names, if pic follows its rename to `host`.
         offered: Whether others made it, and `pic:takeOver` names its host.
         refusal: Why pic does not take it over, although `pic:takeOver` names its host; else empty.
         headers: The headers that it sets, whoever has added them; none unless `routing` is read.
@@ -346,6 +347,7 @@ class LiveResource(HostOrPort):
     refusal: str = ""
     headers: HeaderNames = NO_HEADERS
     read_failure: str = ""
+    former_host: str = ""
 
     kind: ClassVar[HostKind] = OF_OPERATOR
     is_observed: ClassVar[bool] = False
