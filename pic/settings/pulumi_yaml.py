@@ -1,5 +1,6 @@
 """Reads and writes YAML as Pulumi does, where PyYAML differs from it. No I/O."""
 
+import math
 import re
 from collections.abc import Mapping
 
@@ -11,6 +12,8 @@ _TAG = "tag:yaml.org,2002:"
 _MERGE = f"{_TAG}merge"
 # Numbers for Pulumi, of which PyYAML takes some as text: 08, 1e3 and 0o10.
 _NUMBER = re.compile(r"[-+]?(0o[0-7]+|(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?)\Z")
+# Pulumi takes 2026-1-1 for a date too, which may be the name of a namespace.
+_DATE = re.compile(r"[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}\Z")
 # No setting takes a longer number, and releases wrote ids of that form without quotes.
 _LONGEST_NUMBER = 9
 
@@ -54,11 +57,15 @@ def _number(text: str) -> object:
 
 
 class _Dumper(yaml.SafeDumper):
-    pass
+    def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:  # noqa: FBT001, FBT002 - as in the library
+        """Indent a list below its key, as Pulumi and the manual do."""
+        del indentless
+        super().increase_indent(flow, indentless=False)
 
 
 def _represent_text(dumper: _Dumper, text: str) -> yaml.ScalarNode:
-    return dumper.represent_scalar(f"{_TAG}str", text, "'" if _NUMBER.match(text) else None)
+    needs_quotes = _NUMBER.match(text) or _DATE.match(text)
+    return dumper.represent_scalar(f"{_TAG}str", text, "'" if needs_quotes else None)
 
 
 _Dumper.add_representer(str, _represent_text)
@@ -66,4 +73,4 @@ _Dumper.add_representer(str, _represent_text)
 
 def dump(content: Mapping[str, object]) -> str:
     """Return YAML in which each text is a text for Pulumi too."""
-    return yaml.dump(content, Dumper=_Dumper, sort_keys=False, allow_unicode=True)
+    return yaml.dump(content, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=math.inf)

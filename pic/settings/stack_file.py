@@ -109,19 +109,29 @@ class StackFile:
             raise SettingsError(problems)
 
     def merge(self, settings: Raw) -> None:
-        """Add settings to the file, and keep everything else in it.
+        """Add settings to the file, and keep everything else in it, with its comments.
+
+        Lists and maps are written as YAML, also if `settings` has them as text.
 
         Raises:
             SettingsError: The existing file cannot be read, or the file cannot be written.
         """
+        from pic.settings import plain_values, yaml_comments  # noqa: PLC0415 - few runs write
+
         content = self._content()[0] if self.path.exists() else {}
         old = misplaced.config_of(content)
-        new = {**old, **{f"{PREFIX}{key}": settings[key] for key in settings}}
-        # Writing loses the comments in the file, so pic writes only if something changes.
+        new = dict(old)
+        for key, value in settings.items():
+            new[PREFIX + key] = plain_values.expand_text(key, value)
+        # Writing changes the layout of the file, so pic writes only if a value changes.
         if new == old:
             return
+        for key, value in new.items():
+            new[key] = plain_values.expand_json(key.removeprefix(PREFIX), value)
         text = pulumi_yaml.dump({**content, "config": new})
         try:
+            if self.path.exists():
+                text = yaml_comments.copy_comments(self.path.read_text(encoding="utf-8-sig"), text)
             self.path.parent.mkdir(exist_ok=True)
             self.path.write_text(text, encoding="utf-8")
         except OSError as error:

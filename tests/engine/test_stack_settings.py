@@ -32,6 +32,19 @@ config:
     secure: [b.org]
     <<: [{no: [c.org], shop: [d.org]}, {shop: [e.org]}]
 """
+NAMES = ["no", "y", "123", "007", "1e3", "0x10", "true", "null", "2026-1-1", "12345678901234567890"]
+AS_FLAGS = {
+    "targets": "pangolin-api",
+    "namespaces": ",".join(NAMES),
+    "ingressClasses": '["", "pangolin-*"]',
+    "hostPolicy": json.dumps({"none": [], **{name: ["*.example.com"] for name in NAMES}}),
+    "addressPolicy": '{"secure": ["192.168.1.20:22"]}',
+    "portPolicy": '{"0": ["tcp:5000-5010"]}',
+    "tunnelClassMapping": "secure=home",
+    "clusterSites": '"R&D, [Küche]",#3',
+    "gateways": "*/public",
+    "controllers": '[{"class": "on", "service": "edge/proxy:80", "trusted": ["a@file"]}]',
+}
 
 
 def test_pic_and_pulumi_take_the_same_values(tmp_path: Path, tools: Toolchain) -> None:
@@ -61,6 +74,12 @@ def test_pic_and_pulumi_take_the_same_values(tmp_path: Path, tools: Toolchain) -
     assert_the_same()
     file.merge({"stackId": "0123456789012389"})
     assert_the_same()
+
+    for flags in (AS_FLAGS, {"hostPolicy": "{}", "namespaces": ""}):
+        file.path.write_text("# A comment\n")
+        file.merge(flags)
+        assert parse(file.settings(), {}) == parse(flags, {})
+        assert_the_same()
 
 
 def test_pulumi_up_refuses_a_setting_outside_of_config(stage: Stage) -> None:

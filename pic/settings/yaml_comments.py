@@ -1,0 +1,77 @@
+"""Copies the comments of a YAML text into a new version of it, since PyYAML drops them. No I/O.
+
+A comment belongs to the key or list item in its line, or else to the next one.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+import yaml
+
+from pic.core import yaml_text
+from pic.core.yaml_text import KeyPath, YamlError
+
+
+def copy_comments(old: str, new: str) -> str:
+    """Return `new` with the comments and empty lines of `old`. Both must be valid YAML."""
+    lines = new.splitlines()
+    new_numbers = dict(_locate_entries(new))
+    moved_to: dict[int, int] = {}
+    for path, number in _locate_entries(old):
+        if path in new_numbers:
+            moved_to.setdefault(number, new_numbers[path])
+
+    above: dict[int, list[str]] = defaultdict(list)
+    waiting: list[str] = []
+    for number, (content, comment) in enumerate(_split_lines(old)):
+        if number in moved_to:
+            above[moved_to[number]] += waiting
+            lines[moved_to[number]] += comment
+            waiting = []
+        elif not content:
+            waiting.append(comment)
+
+    merged = []
+    for number, line in enumerate(lines):
+        merged += [*above[number], line]
+    text = "\n".join([*merged, *waiting]) + "\n"
+    # A comment must not become a part of a value that has several lines.
+    try:
+        return text if yaml_text.parse(text) == yaml_text.parse(new) else new
+    except YamlError:
+        return new
+
+
+def _split_lines(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the content of each line, and its comment with the space before it."""
+    lines = text.splitlines()
+    ends: dict[int, int] = {}
+    for token in yaml.scan(text):
+        for number in range(token.start_mark.line, token.end_mark.line):
+            ends[number] = len(lines[number])
+        if token.end_mark.index > token.start_mark.index:
+            ends[token.end_mark.line] = token.end_mark.column
+    for number, line in enumerate(lines):
+        end = ends.get(number, 0)
+        yield line[:end], line[end:].rstrip()
+
+
+def _locate_entries(text: str) -> Iterator[tuple[KeyPath, int]]:
+    """Yield the path and the line of each key and list item, the outer ones first."""
+    waiting: list[tuple[KeyPath, object]] = [((), yaml.compose(text, yaml.SafeLoader))]
+    seen: set[int] = set()
+    while waiting:
+        path, node = waiting.pop(0)
+        if id(node) in seen:
+            continue
+        seen.add(id(node))
+        if isinstance(node, yaml.MappingNode):
+            for key, value in node.value:
+                yield (*path, str(key.value)), key.start_mark.line
+                waiting.append(((*path, str(key.value)), value))
+        elif isinstance(node, yaml.SequenceNode):
+            for position, item in enumerate(node.value):
+                # A host keeps its comment if another one is sorted in before it.
+                name = item.value if isinstance(item, yaml.ScalarNode) else str(position)
+                yield (*path, name), item.start_mark.line
+                waiting.append(((*path, name), item))
