@@ -21,6 +21,8 @@ from pic.model.resource_id import ResourceId
 
 # In a reference to a site, it comes before the id.
 BY_ID = "#"
+# How the niceId of a resource begins that a stack of pic has made or taken over.
+MARK = "pic-"
 
 
 @frozen
@@ -169,6 +171,11 @@ class PublicResource(HostOrPort):
     def private(self) -> bool:
         """Whether only Pangolin's clients reach it."""
         return self.id.private
+
+    @property
+    def is_of_pic(self) -> bool:
+        """Whether any stack of pic manages it."""
+        return self.nice_id.startswith(MARK)
 
 
 @frozen

@@ -232,8 +232,9 @@ class _Proof:
     def result(self) -> Import:
         """Plan until all proposals that are left pass together, and return them."""
         before = _desired(self._plan({})) if self._proposals else {}
+        sites = needed_settings.list_cluster_sites(self._org.published, self._sites, self._settings)
         while proposed := self._proposals.values():
-            settings = needed_settings.of(proposed, self._settings, before.values())
+            settings = needed_settings.of(proposed, self._settings, before.values(), sites)
             context = self._plan(settings)
             after = _desired(context)
             hosts = {it.host for it in proposed}

@@ -28,7 +28,6 @@ from pic.snapshot.loose import flag
 from pic.snapshot.strict import list_field, map_field
 
 T = TypeVar("T")
-_MARK = "pic-"  # how the niceId of a resource begins that a stack of pic made
 
 
 def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
@@ -43,9 +42,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
     published = raw.published
     if published is None:
         return {"silent": silent}
-    rows = [
-        row for row in published.resources if row.nice_id.startswith(_MARK) or row.host in hosts
-    ]
+    rows = [row for row in published.resources if row.is_of_pic or row.host in hosts]
     headers = published.response_headers
     providers = {"providers": published.providers, "providersUnread": published.providers_unread}
     return {

@@ -86,8 +86,11 @@ class Move:
         """Check the settings and the manifests that an import prints for some hosts."""
         settings, manifests = document["settings"], document["manifests"]
         assert "allowExternalName" not in settings
-        named = settings.get("clusterSites")
-        assert not named or {*named.split(",")} <= {*self._organisation.sites}
+        sites = self._organisation.lab.server.store.sites
+        known = {sites[number]["niceId"] for number in self._known if moved}
+        assert {*settings.get("clusterSites", "").split(",")} - {""} == known
+        for manifest in manifests:
+            assert manifest.get("spec", {}).get("clusterIP", "None") == "None"
 
         needed = self._external(moved)
         allowed = {(key, it) for key, listed in self._organisation.allowed.items() for it in listed}

@@ -138,6 +138,9 @@ class Homelab(Site):
                 self.put(*key, old | manifest | {"metadata": metadata})
             else:
                 status = {"status": old["status"]} if old and "status" in old else {}
+                for field in ("clusterIP", "clusterIPs"):
+                    if old and field in old.get("spec", {}):
+                        manifest["spec"].setdefault(field, old["spec"][field])
                 self.put(*key, manifest | status)
 
     # The dashboard

@@ -53,8 +53,8 @@ def add(verbs: common.Verbs) -> None:
         default=[],
         metavar="NAME",
         help="a site whose newt resolves the names of this cluster's Services, or several with"
-        " commas. A site that already has a target NAME.NAMESPACE.svc counts anyway. At other"
-        " sites, each target keeps its address",
+        " commas. A site counts anyway if a resource that pic does not manage has a target"
+        " NAME.NAMESPACE.svc there. At other sites, each target keeps its address",
     )
     verb.add_argument(
         "--namespace",

@@ -26,20 +26,29 @@ def resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
     """Return the ids of the sites that are known to resolve the names of the cluster's Services.
 
     Those are the sites that the user has `named`, and each site that already has a target such as
-    `web.shop.svc.cluster.local` for a Service that exists. Nothing else is evidence.
+    `web.shop.svc.cluster.local` for a Service that exists. Nothing else is evidence, and nor is a
+    resource of pic, because pic writes such a target at any site.
     """
     published = snapshot.published or Published()
     services = snapshot.services_by_key()
-    found = set()
-    for name in named:
-        sites = published.sites_of([name]) or published.site_named(name)
-        if len(sites) == 1:
-            found.add(sites[0].id)
-    # A deployment reads private resources only if it needs them, so they cannot count.
-    for row in (it for it in published.resources if not it.private):
+    found = find_sites(published, named)
+    for row in published.resources:
+        # A deployment reads private resources only if it needs them, so they cannot count.
+        if row.private or row.is_of_pic:
+            continue
         for target in row.targets:
             if target.enabled and named_service(target.ip) in services:
                 found.add(target.site)
+    return found
+
+
+def find_sites(published: Published, names: Iterable[str]) -> set[int]:
+    """Return the ids of the sites with some niceIds or names. An ambiguous name means none."""
+    found = set()
+    for name in names:
+        sites = published.sites_of([name]) or published.site_named(name)
+        if len(sites) == 1:
+            found.add(sites[0].id)
     return found
 
 

@@ -49,7 +49,7 @@ def test_a_stack_keeps_what_its_settings_have(lab):
     assert "pangolinUrl" not in settings
 
 
-def test_a_stack_that_has_the_proxies_needs_only_the_take_over(lab):
+def test_a_stack_that_has_the_proxies_needs_only_the_site_and_the_take_over(lab):
     gateway = {"gateway": "gates/public", "target": "gateway"}
     lab.project(
         controllers=[TRAEFIK], gateways=[gateway], sources="ingress,httproute", tenants="one"
@@ -61,7 +61,10 @@ def test_a_stack_that_has_the_proxies_needs_only_the_take_over(lab):
 
     report = lab.proposed()
 
-    assert report.document["settings"] == {"takeOver": "a.example.com,b.example.com"}
+    assert report.document["settings"] == {
+        "clusterSites": "home",
+        "takeOver": "a.example.com,b.example.com",
+    }
     assert [it["kind"] for it in report.document["manifests"]] == ["Ingress", "HTTPRoute"]
 
 

@@ -8,9 +8,8 @@ import hashlib
 import re
 from functools import lru_cache
 
-from pic.model.published import PublicResource
+from pic.model.published import MARK, PublicResource
 
-_MARK = "pic-"
 _LONGEST_STACK = 60
 _LONGEST_HOST = 230  # in a name, which has 255 characters at most
 _HASH_LENGTH = 12  # hexadecimal digits; with 8, two of 10,000 hosts would often collide
@@ -24,12 +23,12 @@ def prefix(stack: str, stack_id: str) -> str:
     """
     name = re.sub(r"[^A-Za-z0-9]+", "-", stack)[:_LONGEST_STACK].strip("-") or "stack"
     short_id = re.sub("[^A-Za-z0-9]", "", stack_id)[:8] or "x"
-    return f"{_MARK}{name}-{short_id}-"
+    return f"{MARK}{name}-{short_id}-"
 
 
 def stack_of(nice: str) -> str:
     """Return the name of a stack as a niceId of pic spells it; empty for any other niceId."""
-    match = re.fullmatch(rf"{_MARK}(.+)-[A-Za-z0-9]{{1,8}}-[0-9a-f]{{{_HASH_LENGTH}}}", nice)
+    match = re.fullmatch(rf"{MARK}(.+)-[A-Za-z0-9]{{1,8}}-[0-9a-f]{{{_HASH_LENGTH}}}", nice)
     return match[1] if match else ""
 
 
@@ -71,7 +70,7 @@ def is_unfinished(resource: PublicResource) -> bool:
 
     Such a resource has no marker yet, and is an HTTP host or a port, as all that pic creates.
     """
-    is_marked = resource.nice_id.startswith(_MARK)
+    is_marked = resource.nice_id.startswith(MARK)
     is_bare = resource.name == resource.host and not resource.targets
     return is_bare and not is_marked and (resource.http or resource.port is not None)
 
@@ -94,4 +93,4 @@ def suspended(host: str) -> str:
 
 def is_marker(nice: str) -> bool:
     """Say whether a niceId is one that a stack of pic gives."""
-    return nice.startswith(_MARK)
+    return nice.startswith(MARK)

@@ -81,8 +81,8 @@ class Trial:
                 live.refusal or ". ".join(warnings) or "pic would not take it over"
             )
         all_changes = [*self._target_changes(live, planned), *_option_changes(live, planned)]
-        differences = [*_access_differences(live.policy, planned)]
-        differences += [it.words for it in all_changes if it.is_noticeable]
+        _check_access(live.policy, planned)
+        differences = [it.words for it in all_changes if it.is_noticeable]
         differences += [f"it loses {it}" for it in planned.losses]
         unnoticeable = [it.words for it in all_changes if not it.is_noticeable]
         detail = self._published.detail(live.pangolin_id)
@@ -197,16 +197,9 @@ def _option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
         yield _Change(f"pic sets {enumerated(set_to_host)} to the host", is_noticeable=False)
 
 
-def _access_differences(before: AccessPolicy, planned: Resource) -> Iterator[str]:
-    """Yield the only tolerated change of access: a disabled host becomes a blocked one.
-
-    Raises:
-        CannotMoveError: The plan would let in more visitors, or fewer.
-    """
+def _check_access(before: AccessPolicy, planned: Resource) -> None:
+    """Raise a `CannotMoveError` if the plan would let in more visitors, or fewer."""
     after = planned.spec.policy.filled_from(before)
-    if not before.enabled:
-        before = replace(before, enabled=True, blocked=True)
-        yield "it is blocked instead of disabled, so visitors get 401"
     if opening := widenings(before, after):
         raise CannotMoveError(f"more visitors would get in: {', '.join(map(str, opening))}")
     if widenings(after, before):

@@ -31,7 +31,7 @@ class Destination:
         targets: Its enabled targets, once for each site.
         endpoints: The Service at each address and port of the targets that is one.
         outside_sites: Those of its sites that are not known to resolve the cluster's names.
-        vouched_sites: Those of its sites for which only `--site` says that they do.
+        site_titles: What a manifest calls each of its sites, by the site's reference.
         proxy: The ingress controller or Gateway among those Services; None without one.
         routes: The routes of that proxy that name the host.
         lines: Each target and each route with its backend, for a report.
@@ -41,7 +41,7 @@ class Destination:
     targets: Sequence[Backend]
     endpoints: Mapping[tuple[str, int], ServiceAndPort]
     outside_sites: Sequence[Site]
-    vouched_sites: Sequence[Site]
+    site_titles: Mapping[str, str]
     proxy: Proxy | None
     routes: Sequence[ProxyRoute]
     lines: Sequence[str]
@@ -71,9 +71,8 @@ class Destinations:
         self._services = snapshot.services_by_key()
         self._virtual_hosts = VirtualHosts(snapshot, settings)
         with_targets = replace(snapshot, published=published)
-        known = cluster_addresses.resolving_sites(with_targets, settings.cluster_sites)
-        self.sites = known | cluster_addresses.resolving_sites(with_targets, named_sites)
-        self._vouched_sites = self.sites - known
+        named = (*settings.cluster_sites, *named_sites)
+        self.sites = cluster_addresses.resolving_sites(with_targets, named)
 
     def of(self, row: PublicResource) -> Destination:
         """Return where the requests for a resource go, through a proxy if there is one."""
@@ -84,7 +83,9 @@ class Destinations:
         endpoints = {}
         for target in targets:
             endpoint = cluster_addresses.endpoint_of(target, self._services.values(), row.port)
-            if endpoint and target.ip not in outside_addresses:
+            # pic writes a full name for the Service of an Ingress, wherever the site runs.
+            is_from_ingress = row.is_of_pic and cluster_addresses.named_service(target.ip)
+            if endpoint and (is_from_ingress or target.ip not in outside_addresses):
                 endpoints[target.ip, target.port] = endpoint
         lines = [self._report_line(it, endpoints.get((it.ip, it.port))) for it in targets]
         # The Services that answer in the end; None for a backend that does not name a Service.
@@ -118,7 +119,9 @@ class Destinations:
             targets=targets,
             endpoints=endpoints,
             outside_sites=[it for it in own_sites if it.id not in self.sites],
-            vouched_sites=[it for it in own_sites if it.id in self._vouched_sites],
+            site_titles={
+                site.reference: site_title(self._published, site.id) for site in own_sites
+            },
             proxy=virtual_host.proxy if virtual_host else None,
             routes=routes,
             lines=list(dict.fromkeys(lines)),

@@ -6,6 +6,7 @@ pic would take the resource over.
 
 from pic.core import wording
 from pic.model.access import PASS
+from pic.model.plan import LiveResource
 from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in, reached
 from pic.model.published import PublicResource
 from pic.report.explain.access_summary import AccessMethods
@@ -16,7 +17,6 @@ from pic.targets.pangolin_api.importing import dashboard_logins
 from pic.targets.pangolin_api.importing.destinations import Destination
 from pic.targets.pangolin_api.importing.organisation import Organisation
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError
-from pic.targets.pangolin_api.live import MARK
 
 
 def of(org: Organisation, row: PublicResource, destination: Destination) -> Entry:
@@ -33,7 +33,7 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         access=AccessMethods(live, live.policy).as_json(),
         leads_to=destination.lines,
         flaws=_flaws(live.policy, destination),
-        outcome=Movability.MANAGED if row.nice_id.startswith(MARK) else Movability.STAYS,
+        outcome=Movability.MANAGED if row.is_of_pic else Movability.STAYS,
         level=live.policy.label,
         partly_read=bool(live.policy.unknown or live.access.why),
         dashboard_login=dashboard_logins.name_login(live.policy),
@@ -71,12 +71,20 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
         raise CannotMoveError("delete it in the dashboard, or create its Service again")
     if settings.capabilities.objects or not settings.capabilities.hosts:
         raise CannotMoveError(f"{wording.setting('targets')} needs pangolin-api, and no operator")
+    _check_read(org, live)
+    if live.policy.shared:
+        raise CannotMoveError(f"{rules.shared_policy(live)}. Detach it in the dashboard")
+    if hindrance := org.hindrances.get(row.id):
+        raise CannotMoveError(hindrance)
+    # Only a block could keep it closed under pic, and the dashboard cannot lift a block.
+    if not live.policy.enabled:
+        raise CannotMoveError("it is disabled. To move it, enable it in the dashboard first")
+
+
+def _check_read(org: Organisation, live: LiveResource) -> None:
+    """Raise a `CannotMoveError` if pic has not read all that a move could change."""
     # pic never changes share links, so unread ones do not prevent a move.
     unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]
     unread += [org.unread.get("sites", ""), org.unread.get("base domains", ""), live.access.why]
     if reasons := [why for why in unread if why]:
         raise CannotMoveError(f"a part of it was not read: {reasons[0]}")
-    if live.policy.shared:
-        raise CannotMoveError(f"{rules.shared_policy(live)}. Detach it in the dashboard")
-    if hindrance := org.hindrances.get(row.id):
-        raise CannotMoveError(hindrance)

@@ -25,6 +25,7 @@ from pic.targets.pangolin_api.importing.proposals import (
 )
 
 _LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+_ASSIGNED_ADDRESSES = ("clusterIP", "clusterIPs")
 
 
 class Objects:
@@ -90,7 +91,12 @@ class Objects:
             return base
         if labels := part(body, "metadata", "labels"):
             metadata["labels"] = labels
-        return _with_annotations({**base, "spec": body.get("spec")}, annotations)
+        own_spec = dict(part(body, "spec"))
+        # The cluster keeps the addresses that it has assigned, and another one would refuse them.
+        if own_spec.get("clusterIP") != "None":
+            for key in _ASSIGNED_ADDRESSES:
+                own_spec.pop(key, None)
+        return _with_annotations({**base, "spec": own_spec}, annotations)
 
     def check_printable(self, proposal: ProposedMove) -> None:
         """Raise a `CannotMoveError` if a manifest would be invalid, or may show a secret."""
@@ -118,6 +124,9 @@ class Objects:
         for about, manifest in manifests.items():
             old = self._bodies.get(about, manifest)
             new = {**old, **manifest, "metadata": old["metadata"]}
+            if about.kind == names.SERVICE:
+                # A Service keeps the assigned addresses, which its manifest leaves out.
+                new["spec"] = {**part(old, "spec"), **part(manifest, "spec")}
             annotations = {**_annotations(old), **_annotations(manifest)}
             objects.setdefault(about.kind, []).append(_with_annotations(new, annotations))
         return replace(raw, objects=objects)

@@ -11,13 +11,18 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from pic.model import names
 from pic.model.plan import Resource
 from pic.model.ports import Port
+from pic.model.published import Published
+from pic.planning.hosts import cluster_addresses
 from pic.settings.fields import ControllerEntry, GatewayEntry
 from pic.settings.parse import Settings, Tenants
-from pic.targets.pangolin_api.importing.proposals import ProposedMove
+from pic.targets.pangolin_api.importing.proposals import ProposedMove, join_names
 
 
 def of(
-    proposals: Collection[ProposedMove], settings: Settings, exposed: Iterable[Resource]
+    proposals: Collection[ProposedMove],
+    settings: Settings,
+    exposed: Iterable[Resource],
+    cluster_sites: Sequence[str] = (),
 ) -> dict[str, str]:
     """Return the whole new value of each setting that must change, as `--config` takes it.
 
@@ -25,6 +30,7 @@ def of(
         proposals: The proposals.
         settings: The current settings of the stack.
         exposed: The stack's current hosts, which a first `pic:hostPolicy` must allow too.
+        cluster_sites: The result of `list_cluster_sites`.
     """
     values = _proxy_settings(proposals, settings)
     # Pairs of a namespace and the host or port that it would expose.
@@ -48,10 +54,22 @@ def of(
         values["portPolicy"] = _extended(settings.port_policy, ports)
     if addresses := [address for it in proposals for address in it.addresses]:
         values["addressPolicy"] = _extended(settings.address_policy, addresses)
-    if sites := [site for it in proposals for site in it.cluster_sites]:
-        values["clusterSites"] = ",".join(dict.fromkeys((*settings.cluster_sites, *sites)))
+    if cluster_sites:
+        values["clusterSites"] = join_names(cluster_sites, ",")
     values["takeOver"] = ",".join(sorted({*settings.take_over, *(it.host for it in proposals)}))
     return {key: it if isinstance(it, str) else json.dumps(it) for key, it in values.items()}
+
+
+def list_cluster_sites(
+    published: Published, known: Collection[int], settings: Settings
+) -> list[str]:
+    """Return `pic:clusterSites` with every site that is `known` to resolve the cluster's names.
+
+    A resource is evidence only until it has moved to pic, so the setting must keep what it shows.
+    """
+    missing = set(known) - cluster_addresses.find_sites(published, settings.cluster_sites)
+    added = [site.reference for site in published.sites if site.id in missing]
+    return [*settings.cluster_sites, *added]
 
 
 def _proxy_settings(proposals: Collection[ProposedMove], settings: Settings) -> dict[str, object]:

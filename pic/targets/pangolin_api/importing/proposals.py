@@ -12,10 +12,9 @@ cluster keeps its address, through a new Service of the type ExternalName.
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from typing import NamedTuple
 
-from pic.core import wording
+from pic.core import lists, wording
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model import names
@@ -69,15 +68,12 @@ class ProposedMove:
     Attributes:
         entry: What `pic:controllers` or `pic:gateways` lacks; None if they lack nothing.
         addresses: The entries of `pic:addressPolicy` that it needs, each with its namespace.
-        cluster_sites: The sites that `pic:clusterSites` must name, since only `--site` lets an
-            address become a Service there.
     """
 
     host: str
     edits: Sequence[Edit]
     entry: ControllerEntry | GatewayEntry | None = None
     addresses: Sequence[tuple[str, str]] = ()
-    cluster_sites: Sequence[str] = ()
 
     def check_shared(self, edits: Mapping[str, Sequence[Edit]]) -> None:
         """Raise a `CannotMoveError` if an edited object has a host that lacks the same edit.
@@ -131,15 +127,13 @@ def propose(
     # default will be.
     keeps_address = not all(map(destination.endpoint, targets))
     if keeps_address or has_own_tunnel or tunnel.name != settings.default_tunnel:
-        values["tunnel-name"] = _listed(tunnel.sites)
+        values["tunnel-name"] = join_names(
+            [destination.site_titles.get(site, site) for site in tunnel.sites], ", "
+        )
     if destination.proxy and not live.port:
         host_values = {**values, **_host_annotations(live)}
-        move = _propose_behind_proxy(live, destination, host_values, settings)
-    else:
-        move = _propose_direct(live, destination, values, settings, external)
-    if destination.endpoints:
-        return replace(move, cluster_sites=[it.reference for it in destination.vouched_sites])
-    return move
+        return _propose_behind_proxy(live, destination, host_values, settings)
+    return _propose_direct(live, destination, values, settings, external)
 
 
 def _check_cluster_domain(destination: Destination, settings: Settings) -> None:
@@ -239,8 +233,7 @@ def _host_annotations(live: LiveResource) -> Values:
         "sso-roles": _listed(policy.roles) if policy.sso else None,
         "sso-users": _listed(policy.users) if policy.sso else None,
         "whitelist-emails": _listed(policy.emails or ()),
-        # pic enables each host that it manages, so a disabled host needs a block to stay closed.
-        "block-access": policy.blocked or not policy.enabled,
+        "block-access": policy.blocked,
     }
     # In an annotation, a rule that lets everyone in would look intended.
     if not lets_everyone_in(policy.rules):
@@ -353,6 +346,14 @@ def _new_ingresses(
 def _annotations(values: Values) -> dict[str, str]:
     """Return values as annotations with their full keys. Empty and false values are left out."""
     return {PREFIX + key: "true" if it is True else str(it) for key, it in values.items() if it}
+
+
+def join_names(sites: Sequence[str], separator: str) -> str:
+    """Return a list of sites, with quotes only if pic would read other names without them."""
+    text = separator.join(sites)
+    if lists.items(text) == list(sites):
+        return text
+    return separator.join(map(_item, sites))
 
 
 def _listed(items: Iterable[str]) -> str:

@@ -42,7 +42,7 @@ def mixed(lab):
     lab.install_controller()
     lab.ingress("red/shop", "a")
     lab.resource("a", CONTROLLER, sso=True, roles=("Devs",), password=True)
-    lab.resource("b", WEB, enabled=False)
+    lab.resource("b", WEB, WEB | {"port": 81, "enabled": False})
     lab.resource("c", WEB, WEB | {"port": 81})
     lab.resource("d", WEB, sso=True, rules=("allow path /hook/*",))
     lab.resource("e", {"ip": "gone.red.svc", "port": 80})
@@ -164,7 +164,7 @@ def test_the_commands_name_the_stack_that_the_user_has_named(lab):
     again, _, init, up = commands(lab.imported("--stack", "prod").out)
 
     assert [it[2:4] for it in (again, init, up)] == [["--stack", "prod"]] * 3
-    assert init[4:] == ["--config", "takeOver=a.example.com"]
+    assert init[4:] == ["--config", "clusterSites=home", "--config", "takeOver=a.example.com"]
 
 
 def test_it_asks_for_the_url_and_the_organisation(lab):
@@ -181,7 +181,7 @@ def test_naming_a_site_does_not_change_the_site_of_a_stack(lab):
 
     report = lab.proposed("--site", "office")
 
-    assert report.document["settings"] == {"takeOver": "a.example.com"}
+    assert report.document["settings"] == {"clusterSites": "office", "takeOver": "a.example.com"}
     assert "tunnel-name: office" in lab.imported("--site", "office", "--output", "yaml").out
 
 

@@ -15,7 +15,6 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
 @pytest.mark.parametrize(
     ("targets", "parts", "fact"),
     [
-        ([WEB], {"enabled": False}, "401"),
         ([WEB, WEB | API], {}, "/apix"),
         ([WEB, WEB | {"port": 81, "enabled": False}], {}, "disabled target"),
         ([WEB | HTTP_CHECK | {"ip": "web.red.svc", "hcHostname": "web.red.svc"}], {}, "timeout"),
@@ -24,7 +23,6 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
         ([CONTROLLER], {"columns": {"tlsServerName": "inner.example.org"}}, "inner.example.org"),
     ],
     ids=[
-        "disabled",
         "prefix",
         "disabled target",
         "check",

@@ -43,15 +43,15 @@ def test_at_any_other_site_the_address_is_kept(lab, address, has_stack):
     assert row["niceId"].startswith("pic-")
 
 
-def test_only_a_site_without_other_evidence_is_written_into_the_settings(lab):
+def test_each_site_that_is_named_or_has_evidence_is_written_into_the_settings(lab):
     lab.resource("a", WEB)
     lab.resource("b", {"ip": "web.red", "port": 80})
     lab.resource("c", {"ip": "web.red", "port": 80, "siteId": OFFICE})
 
     both = lab.proposed("--site", "office", "--site", "home")
 
-    assert both.document["settings"]["clusterSites"] == "office"
-    assert "clusterSites" not in lab.proposed("--site", "home").document["settings"]
+    assert both.document["settings"]["clusterSites"] == "home,office"
+    assert lab.proposed().document["settings"]["clusterSites"] == "home"
 
 
 @pytest.mark.parametrize("address", ["api", "octopi.red"])
