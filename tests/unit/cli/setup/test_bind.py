@@ -192,9 +192,9 @@ def test_tunnels_in_no_or_several_namespaces_set_no_namespace_and_init_says_so(
     ("overrides", "register"),
     [
         ({"tunnelNamespace": "mine"}, {"pic:registerNamespace": "mine"}),
-        ({"tunnelNamespaces": "mine,theirs"}, {"pic:registerNamespace": "answer"}),
-        ({"tunnelNamespaces": "."}, {"pic:registerNamespace": "answer"}),
-        ({"targets": "pihole"}, {"pic:registerNamespace": "answer"}),
+        ({"tunnelNamespaces": ["mine", "theirs"]}, {"pic:registerNamespace": "answer"}),
+        ({"tunnelNamespaces": ["."]}, {"pic:registerNamespace": "answer"}),
+        ({"targets": ["pihole"]}, {"pic:registerNamespace": "answer"}),
         ({"tunnelNamespace": "mine", "registerNamespace": "register"}, {}),
     ],
 )

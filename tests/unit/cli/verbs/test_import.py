@@ -182,7 +182,7 @@ def test_naming_a_site_does_not_change_the_site_of_a_stack(lab):
     report = lab.proposed("--site", "office")
 
     assert report.document["settings"] == {"clusterSites": "office", "takeOver": "a.example.com"}
-    assert "tunnel-name: office" in lab.imported("--site", "office", "--output", "yaml").out
+    assert "tunnel-name: Office" in lab.imported("--site", "office", "--output", "yaml").out
 
 
 def test_the_commands_keep_the_manifests_of_an_earlier_import(lab):
