@@ -13,6 +13,7 @@ from pic.backend import components
 from pic.component.past import ComponentState
 from pic.core.json_values import Raw, mapping, text
 from pic.engine.prepare.forced_updates import next_count
+from pic.engine.prepare.kept_resources import find_old_names
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
 from pic.run.run_context import RunContext
@@ -32,6 +33,7 @@ def counted(
     stored = {(it.get("type"), components.name_of(it)): it for it in past.children}
     live = {it.identity for it in context.snapshot.live}
     missing_hosts = {host for host, it in past.state.resources.items() if it.identity not in live}
+    missing_hosts |= find_old_names(context, past.state)
     # What a run keeps as the state has it, it has not read. That is not gone.
     missing_hosts -= {it.name for kept in context.kept.values() for it in kept}
     changes = context.changes

@@ -49,12 +49,14 @@ class GoneBy(StrEnum):
         API has no object, so there it means `HostEntry.has_left`.
     OWNER: Its Ingress is disabled, or its namespace is a preview environment.
     ACKNOWLEDGED: A user acknowledged its removal.
+    RENAMED: Its resource has become another host, by a rename in Pangolin's dashboard.
     """
 
     PIC = "pic"
     KUBERNETES = "kubernetes"
     OWNER = "owner"
     ACKNOWLEDGED = "acknowledged"
+    RENAMED = "renamed"
 
 
 @frozen

@@ -6,6 +6,7 @@ reads the configuration or the command line, and all outputs leave through `Chec
 
 import asyncio
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import field, replace
 from functools import partial
 from types import MappingProxyType
@@ -35,7 +36,7 @@ from pic.model.plan import RECORD_TYPE
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
 from pic.run import write_record
-from pic.run.run_context import RunContext
+from pic.run.run_context import RunContext, list_published
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Unpublish
 from pic.targets import registry as targets
@@ -286,7 +287,32 @@ async def _conclude(engine_pass: EnginePass, failed: Collection[str], checks: Ch
             f" {wording.command('diff')}"
         )
         checks.fail(f"{error}\n{doubt}" if checks.may_skip else str(error))
+    if unfinished := await asyncio.to_thread(_find_unfinished_renames, context):
+        # The engine deletes nothing after a program has failed. `pic up` needs no such stop,
+        # because it takes the old names out of the state first.
+        checks.fail(
+            f"The rename to {', '.join(unfinished)} is not finished, so this run deletes nothing."
+            " Run again"
+        )
     _fail_if_incomplete(context, checks)
+
+
+def _find_unfinished_renames(context: RunContext) -> list[str]:
+    """Return the renamed hosts that the engine would delete together with their old name.
+
+    The provider spares a resource once it has its new marker. Only Pangolin can tell that, because
+    the engine may report a skipped step as done.
+    """
+    snapshot = context.snapshot
+    hosts = {live.pangolin_id: live.host for live in snapshot.live if live.former_host}
+    if not hosts or snapshot.published is None:
+        return []
+    old_markers = {(row.id, row.nice_id) for row in snapshot.published.resources}
+    with suppress(TargetError):
+        for row in list_published(context):
+            if (row.id, row.nice_id) not in old_markers:
+                hosts.pop(row.id, None)
+    return sorted(context.plan.hosts.intersection(hosts.values()))
 
 
 def _write_backs(

@@ -87,6 +87,10 @@ class Destruction:
         engine = self.engine
         context = self.context
         unread.refuse_private(context)
+        if old_names := kept_resources.find_old_names(context, state):
+            # Their resources are imported and deleted under the new names.
+            engine.forget([state.resources[name].urn for name in old_names])
+            state = engine.state()
         if forgotten := dict(self._to_forget(state)):
             engine.forget([urn for urns in forgotten.values() for urn in urns])
             yield Outcome(warnings=[*forgotten])

@@ -149,7 +149,7 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
         # A stack that runs a program exists. Its state is unread, which is not empty.
         return kept_resources.without_unread(context, StackState())
     context = with_own_records(context, state)
-    state = state or StackState()
+    state = kept_resources.drop_old_names(context, state or StackState())
     if context.settings.migrates:
         # The engine forgets the operator's objects before its first pass.
         objects = state.objects

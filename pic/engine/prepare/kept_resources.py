@@ -73,7 +73,32 @@ def with_unplanned(context: RunContext, state: StackState) -> RunContext:
     """
     plan = context.plan
     planned = plan.hosts | set(map(record_id, plan.records))
+    state = drop_old_names(context, state)
     return _keeping(context, state, {*state.resources, *state.records} - planned)
+
+
+def find_old_names(context: RunContext, state: StackState) -> set[str]:
+    """Return the names in the state whose resource has become another host by a rename."""
+    ownership = context.config.ownership
+    hosts = {
+        live.pangolin_id: live.host
+        for live in context.snapshot.live
+        if live.pangolin_id and live.host and ownership.of(live) in OWN_KINDS
+    }
+    return {
+        name
+        for name, entry in state.resources.items()
+        if entry.pangolin_id in hosts and hosts[entry.pangolin_id] != name.partition("/")[0]
+    }
+
+
+def drop_old_names(context: RunContext, state: StackState) -> StackState:
+    """Return the state without the old names of renamed hosts, which stand for no resource."""
+    old_names = find_old_names(context, state)
+    if not old_names:
+        return state
+    resources = {name: entry for name, entry in state.resources.items() if name not in old_names}
+    return replace(state, resources=resources)
 
 
 def shared_records(context: RunContext, state: StackState) -> dict[str, LiveRecord]:
@@ -143,17 +168,20 @@ def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResour
 
 
 def untaken(context: RunContext, state: StackState) -> list[str]:
-    """Return the URNs of the resources in Pangolin that have no marker, and that nothing asks for.
+    """Return the URNs that stand for no resource of this stack in Pangolin.
 
-    A take-over has imported one and not finished, or someone has given it another niceId.
+    A take-over has imported one and not finished, or someone has given it another niceId, and
+    nothing asks for it. Or it is the old name of a renamed host.
 
     They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
     """
-    return [
-        state.resources[name].urn
+    unmarked = [
+        name
         for name, live in _disowned(context, state).items()
         if _is_unmarked(live, state.resources[name])
     ]
+    old_names = sorted(find_old_names(context, state))
+    return [state.resources[name].urn for name in (*unmarked, *old_names)]
 
 
 def adopted(context: RunContext, state: StackState) -> list[str]:

@@ -130,6 +130,7 @@ REASONS = {
     GoneBy.KUBERNETES: "Kubernetes deleted it together with its Ingress",
     GoneBy.OWNER: "its Ingress was disabled, or belonged to a preview environment",
     GoneBy.ACKNOWLEDGED: "its removal was approved",
+    GoneBy.RENAMED: "the host was renamed, and has kept its resource",
 }
 
 

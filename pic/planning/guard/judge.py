@@ -377,6 +377,8 @@ class _Guard:
         for record in decision.of_records.removed:
             if self._records.loses_conflict(record):
                 removed_by[record.id] = GoneBy.OWNER
+            elif self._records.is_disabled(record, self._desired):
+                removed_by[record.id] = GoneBy.RENAMED
         for name in ids_of(it for it in decision.approved if it.verdict in REMOVALS):
             removed_by[name] = GoneBy.ACKNOWLEDGED
         return removed_by
@@ -393,6 +395,7 @@ class _Guard:
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.after(register, decision.approved_ids)
         held_changes = [_with_notes(it, builder) for it in decision.held]
+        held_changes = deletions.advise_renames(held_changes, request, self._desired, builder)
         for change in held_changes:
             notices.put(_notice(change))
         widened_hosts.report_unapproved(

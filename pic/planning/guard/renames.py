@@ -118,6 +118,8 @@ def _protected_entries(
     """
     for host in removed:
         entry = memory.register.hosts[host]
+        if entry.gone_by is GoneBy.RENAMED and not inventory.ours_for(host):
+            continue  # Its resource has taken the protection along to its new name.
         live_objects = inventory.ours_for(host)
         if live_objects and live_objects[0].is_observed:
             entry = with_protection_by_others(entry, effective_access.approved(entry, live_objects))

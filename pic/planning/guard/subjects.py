@@ -29,7 +29,7 @@ from pic.model.notices import NO_STOP, Ignored, Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
-from pic.model.register import HostEntry, RecordEntry
+from pic.model.register import GoneBy, HostEntry, RecordEntry
 from pic.model.secrets import Stamp
 from pic.model.widening import restrict
 from pic.planning.desired import Desired
@@ -775,9 +775,14 @@ class RecordSubjects:
         """
         return name not in self._live or name in self._removable
 
-    def is_disabled(self, _subject: Subject, _desired: Desired) -> bool:
-        """Return False: a record that its Ingress switches off counts like any other removal."""
-        return False
+    def is_disabled(self, subject: Subject, _desired: Desired) -> bool:
+        """Say whether a record goes with the old name of a host whose rename pic follows.
+
+        A record that its Ingress switches off counts like any other removal.
+        """
+        if subject.entry.gone_by is GoneBy.RENAMED:
+            return True  # A killed run has noted that, and has not deleted the record.
+        return subject.entry.host in self._memory.new_names
 
     is_disabled_explicitly = is_disabled
 

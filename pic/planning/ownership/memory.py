@@ -34,6 +34,7 @@ from pic.model.register import (
     AWAITED,
     INFERRED,
     AnyEntry,
+    GoneBy,
     HostEntry,
     RecordEntry,
     Register,
@@ -215,6 +216,7 @@ class Memory:
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: The state's copies of the buckets that the register lacks, or has in an older form.
         follow_ups: What the guard would hold after each move that a notice offers, by its digest.
+        new_names: The new name of each host whose rename in the dashboard pic follows.
     """
 
     ownership: Ownership
@@ -230,6 +232,34 @@ class Memory:
     writes: Writes = NO_WRITES
     carried: Register = NO_REGISTER
     follow_ups: Mapping[str, FollowUp] = field(default_factory=dict)
+    new_names: Mapping[str, str] = field(default_factory=dict)
+
+    def follow_renames(self, new_names: Mapping[str, str]) -> "Memory":
+        """Return a memory in which each new name has the history of its old name.
+
+        The old entry is gone, and counts as no removal. It stays the source of that history until
+        the resource has its new marker, because a killed run may have written either entry alone.
+        """
+        if not new_names:
+            return self
+        entries = dict(self.register.hosts)
+        host_by_object = dict(self.hosts)
+        unconfirmed = dict(self.writes.unconfirmed)
+        for old_name, new_name in new_names.items():
+            if old := self.register.hosts.get(old_name):
+                entries[new_name] = _rename_entry(old, new_name)
+                entries[old_name] = replace(old, gone=old.gone or self.now, gone_by=GoneBy.RENAMED)
+                host_by_object[entries[new_name].key] = new_name
+            if old_name in unconfirmed:
+                to_clear = unconfirmed.get(new_name, NO_ACCESS)
+                unconfirmed[new_name] = to_clear.filled_from(unconfirmed[old_name])
+        return replace(
+            self,
+            register=replace(self.register, hosts=entries),
+            hosts=host_by_object,
+            writes=replace(self.writes, unconfirmed=unconfirmed),
+            new_names=new_names,
+        )
 
     def is_confirmed(self, host: str) -> bool:
         """Say whether a host's last write is known to be complete, so that its entry is a fact."""
@@ -509,6 +539,41 @@ class Memory:
         return OwnerKind.OURS if is_ours else OwnerKind.STRANGER
 
 
+def _rename_entry(old: HostEntry, host: str) -> HostEntry:
+    """Return the entry of a renamed resource: its owners, and what pic has set and seen there.
+
+    The fields are listed one by one, because a new name must inherit nothing that approves a later
+    change. Its time begins with its first deployment.
+    """
+    return HostEntry(
+        host=host,
+        namespace=old.namespace,
+        name=names.object_name(old.namespace, old.source.partition("/")[2], host),
+        source=old.source,
+        tunnel=old.tunnel,
+        sso=old.sso,
+        block_access=old.block_access,
+        serial=old.serial,
+        gone_by=GoneBy.OWNER if old.closed else None,
+        spec_hash=old.spec_hash,
+        access=old.access,
+        tenants=old.tenants,
+        role_ids=old.role_ids,
+        former_members=old.former_members,
+        unmanaged=old.unmanaged,
+        withheld=old.withheld,
+        shared=old.shared,
+        gateways=old.gateways,
+        last_move=old.last_move,
+        held=old.held,
+        proxy=old.proxy,
+        login_by_default=old.login_by_default,
+        closed=old.closed,
+        reopened=old.reopened,
+        requires_login=old.requires_login,
+    )
+
+
 def _recency(entry: AnyEntry) -> tuple[bool, bool, datetime, bool, bool]:
     """Return a sort key that is highest for the entry of the stack that had a name last.
 
@@ -557,7 +622,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
             hosts={**adopted.hosts, **complete.hosts},
             records={**adopted.records, **complete.records},
         )
-    return Memory(
+    memory = Memory(
         ownership=ownership,
         limits=Limits(settings),
         register=_with_role_names(_with_former_members(complete, snapshot), snapshot),
@@ -574,6 +639,9 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())
         ),
+    )
+    return memory.follow_renames(
+        {live.former_host: live.host for live in snapshot.live if live.former_host}
     )
 
 

@@ -20,7 +20,7 @@ class PangolinHost(LiveResource):
     Attributes:
         found: Who gets in, whoever has set it; None if that is all in `spec`.
         suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
-        renamed: The host that someone has given it in place of `host`; else empty.
+        renamed: The host that someone has given it in place of `host`, unless pic follows that.
         read_at: When the oldest of the parts that were read was read, in RFC 3339.
         remembered_at: When a deployment last compared the other parts with the register.
     """
@@ -47,6 +47,11 @@ class PangolinHost(LiveResource):
                 yield change
         if self.renamed and not resource.keeps_rename:
             yield FieldChange(field_paths.HOST, self.renamed, self.host)
+        if self.former_host == resource.host:
+            # `resource` is from the last deployment, for which the rename is drift.
+            yield FieldChange(field_paths.HOST, self.host, self.former_host)
+        elif self.former_host:
+            yield FieldChange(field_paths.HOST, self.former_host, self.host)
         if self.offered:
             yield FieldChange(field_paths.MADE_BY, "others", "pic")
         # A private host that pic cannot list is held without being declared.

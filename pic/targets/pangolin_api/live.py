@@ -21,14 +21,14 @@ from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.inventory import live_form
-from pic.planning.ownership.memory import OWN_KINDS, Memory
+from pic.planning.ownership.memory import OWN_KINDS, Memory, recall
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.pangolin_api import owners, specs
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.declaration import marker
-from pic.targets.pangolin_api.host import PangolinHost
+from pic.targets.pangolin_api.host import PangolinHost, renamed
 from pic.targets.pangolin_api.rules import can_be_taken_over
 
 # How the niceId of a resource begins that a stack of pic made.
@@ -55,6 +55,10 @@ class Markers:
 def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot with the resources in Pangolin, judged by the markers of this stack."""
     ownership = memory.ownership
+    if memory.new_names:
+        # The memory has followed the renames of an earlier look, which knew less than this one.
+        lives = tuple(live for live in snapshot.live if not live.former_host)
+        memory = recall(replace(snapshot, live=lives), ownership, settings)
     # `ownership.earlier` is the label of the stack in `pic:adoptFrom`. Its register has its id.
     earlier_register = (snapshot.registers or {}).get(ownership.earlier)
     buckets = earlier_register.buckets.values() if earlier_register else ()
@@ -64,7 +68,13 @@ def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot
         marker(ownership.earlier, earlier_ids[0]) if earlier_ids else "",
         migrates=settings.migrates,
     )
-    return with_live(snapshot, memory, markers)
+    snapshot = with_live(snapshot, memory, markers)
+    if any(map(renamed, snapshot.live)):
+        from pic.targets.pangolin_api import followed_renames  # noqa: PLC0415 - few runs need it
+
+        if new_names := followed_renames.find_renames(snapshot, memory):
+            return with_live(snapshot, memory.follow_renames(new_names), markers)
+    return snapshot
 
 
 def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
@@ -203,11 +213,12 @@ class _Conversion:
             if not stack:
                 yield self._foreign(row)
                 continue
-            live = self._host_of_stack(row, self._entry(row), stack, ingresses)
             if current_hosts[row.id] != row.host:
-                live = replace(live, renamed=current_hosts[row.id])
-            elif duplicates := [it for it in public.get(row.host, ()) if it.id != row.id]:
-                live = _with_duplicate(live, duplicates[0])
+                live = self._convert_renamed(row, current_hosts[row.id], ingresses)
+            else:
+                live = self._host_of_stack(row, self._entry(row), stack, ingresses)
+                if duplicates := [it for it in public.get(row.host, ()) if it.id != row.id]:
+                    live = _with_duplicate(live, duplicates[0])
             if live.key in taken:
                 # A second resource of a host is no object that anything asks for.
                 live = replace(live, name=f"{live.name}-{row.id}")
@@ -215,6 +226,25 @@ class _Conversion:
             yield live
         if self.published.private_unread:
             yield from self._unlisted(ingresses, taken)
+
+    def _convert_renamed(
+        self, row: PublicResource, new_name: str, ingresses: Mapping[tuple[str, str], Ingress]
+    ) -> PangolinHost:
+        """Return a resource of ours as its new host if pic follows its rename, else as its old one.
+
+        `row` has the old host.
+        """
+        stack = self.memory.ownership.stack
+        if self.memory.new_names.get(row.host) != new_name:
+            live = self._host_of_stack(row, self._entry(row), stack, ingresses)
+            return replace(live, renamed=new_name)
+        new_row = replace(row, host=new_name)
+        # These names say that pic itself has shut the resource, and may open it again.
+        for make_name in (naming.changing, naming.suspended):
+            if row.name == make_name(row.host):
+                new_row = replace(new_row, name=make_name(new_name))
+        live = self._host_of_stack(new_row, self._entry(new_row), stack, ingresses)
+        return replace(live, former_host=row.host)
 
     def _with_original_host(self, row: PublicResource) -> PublicResource:
         """Return a resource of ours with the host that pic gave it, if someone has changed that."""

@@ -130,9 +130,11 @@ class ApiRules(HostRules):
     def reserved(self, host: str) -> Problem | None:
         """Return why a host may not be published yet; None if it may.
 
-        Either an operator still publishes the host for this stack, or a private resource may have
-        its name.
+        An operator still publishes the host for this stack, a renamed resource has its name or its
+        marker, or a private resource may have its name.
         """
+        if message := self._rename_conflicts.get(host):
+            return Problem(Reason.HOST_CONFLICT, message, host)
         live = self._still_with_operator.get(host)
         if live is None:
             return self._maybe_private(host)
@@ -142,6 +144,25 @@ class ApiRules(HostRules):
             " the host over"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
+
+    @cached_property
+    def _rename_conflicts(self) -> Mapping[str, str]:
+        """Why a renamed resource of this stack is in the way of a new host, by that host."""
+        messages = {}
+        for live in self._snapshot.live:
+            if live.former_host:
+                messages[live.former_host] = (
+                    f"{live.former_host} is not published yet, because its resource is still"
+                    f" becoming {live.host}. Run pic again after this deployment"
+                )
+            elif new_name := renamed(live):
+                messages[new_name] = (
+                    f"someone has renamed the resource of {live.host} to {new_name} in Pangolin's"
+                    f" dashboard. pic follows that only if the namespace of {live.host} asks for"
+                    " the new name in place of the old one, with the same visibility, and may have"
+                    " it. Otherwise rename the resource back"
+                )
+        return messages
 
     def _maybe_private(self, host: str) -> Problem | None:
         """Return a problem if pic cannot list the private resources. One may have the name."""
@@ -277,6 +298,7 @@ def hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
     rows = (snapshot.published or Published()).resources
     counts = Counter(it.host for it in rows)
     renamed_hosts = {it.host for it in snapshot.live if renamed(it)}
+    renamed_hosts.update(live.former_host for live in snapshot.live if live.former_host)
     found = {}
     for row in rows:
         if row.host in renamed_hosts:

@@ -198,6 +198,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     def send(live: Live) -> lag.Lag:
         """Write the change, and return for how long the proxy may still use the old settings."""
         _check_is_same_resource(number, live.host, live.nice_id, state)
+        _refuse_old_name(live, state, wanted)
         if wanted.private:
             private_writing.update(client.reader, live, wanted)
             return lag.NO_LAG
@@ -358,12 +359,15 @@ def _protect_unreadable(
 
 
 def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
-    """Delete a resource, unless it is gone or does not belong to this stack.
+    """Delete a resource, unless it is gone, is another host by now, or is not this stack's.
 
     In those cases the function returns without an error, so Pulumi only drops it from the state.
     """
     client = link.client
     row = client.catalogue.row(number) if number.public else None
+    if row and naming.is_marker(row.nice_id) and not naming.is_for(row.nice_id, row.host):
+        # This run may have followed the rename since it read the list.
+        row = next((new for new in client.reader.at(row.host) if new.id == number), None)
     if row:
         host = row.host
         port = row.port
@@ -377,6 +381,8 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
         is_killed_create = False
     else:
         return
+    if resource.is_superseded(nice_id, state):
+        return
     _check_is_same_resource(number, host, nice_id, state)
     # Without a marker, pic has not finished taking the resource over, or someone has changed the
     # niceId in order to keep the resource.
@@ -388,6 +394,19 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
         private_writing.delete(client.reader, number)
     else:
         link.removals.remove(number, port)
+
+
+def _refuse_old_name(live: Live, state: Raw, wanted: Wanted) -> None:
+    """Raise a `PangolinError` if an update would take a renamed resource from its new host.
+
+    The state of a closed host has the name from the dashboard, so only the marker tells them apart.
+    """
+    is_other_host = live.nice_id != wanted.nice_id and naming.is_for(live.nice_id, live.host)
+    if is_other_host and resource.is_superseded(live.nice_id, state):
+        raise invalid(
+            f"resource {live.id} has become {live.host}, so pic leaves it unchanged. Run pulumi"
+            " refresh to remove its old name from the state"
+        )
 
 
 def _check_is_same_resource(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:

@@ -75,7 +75,7 @@ class PangolinProvider(sdk.Provider):
         return values.checked(request.new_inputs, given, resource.problems(given))
 
     async def diff(self, request: sdk.DiffRequest) -> sdk.DiffResponse:
-        """Compare state and inputs. Another host or visibility replaces the resource."""
+        """Compare state and inputs. Another visibility replaces the resource."""
         old, new = plain(request.old_state), plain(request.new_inputs)
         # Pangolin allows one resource for a host, and a move back and forth must not leave two.
         differences = resource.differences(old, new)
@@ -117,7 +117,11 @@ class PangolinProvider(sdk.Provider):
                 raise
             # Keep the state, because a failed refresh would end the run for all other hosts too.
             return unchanged
-        if live is None or not resource.is_same(live.host, live.nice_id, state):
+        if (
+            live is None
+            or not resource.is_same(live.host, live.nice_id, state)
+            or resource.is_superseded(live.nice_id, state)
+        ):
             return sdk.ReadResponse("")
         if resource.is_taken(live.nice_id, state):
             # Another stack has taken the resource over. With that stack's marker in this state, a

@@ -197,14 +197,11 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     # `REPAIRS` is a counter that forces an update to undo drift. Only such a run declares the
     # counter, so its absence is no difference.
     after.setdefault(REPAIRS, before.get(REPAIRS))
-    # If someone has changed the host in the dashboard, an import finds the resource under that
-    # host, while its niceId still has the hash of the declared one. An update moves the resource
-    # back. A replacement would lose the protection that was set in the dashboard.
-    is_renamed = naming.is_for(text(before.get("niceId")), text(after.get(HOST)))
+    # A resource is named after its host, so only a rename in the dashboard makes that differ. A
+    # replacement would lose the protection that was set there.
     for name in _FIELDS:
         if before.get(name) != after.get(name):
-            needs_replacement = name == PRIVATE or (name == HOST and not is_renamed)
-            yield name, needs_replacement
+            yield name, name == PRIVATE
 
 
 def outputs(properties: Raw) -> dict[str, object]:
@@ -304,6 +301,17 @@ def is_taken(nice_id: str, state: Raw) -> bool:
         return False
     # The part before the last hyphen names the stack, and the rest is a hash of the host.
     return known.rpartition("-")[0] != nice_id.rpartition("-")[0]
+
+
+def is_superseded(nice_id: str, state: Raw) -> bool:
+    """Say whether this stack has made a resource another host: `nice_id` is that host's marker.
+
+    That happens when pic follows a rename. The old name then only has to leave the state.
+    """
+    known = text(state.get("niceId"))
+    if not naming.stack_of(known) or not naming.stack_of(nice_id):
+        return False
+    return known != nice_id and not is_taken(nice_id, state)
 
 
 def _normal(properties: Raw) -> dict[str, object]:

@@ -360,9 +360,10 @@ def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(ser
     [
         ("pic-shop-0b0b0b0b-0123456789ab", True),
         ("wiki", True),
-        ("pic-prod-0a0a0a0a-ba9876543210", False),
+        ("pic-prod-0a0a0a0a-ba9876543210", True),
+        ("pic-prod-0a0a0a0a-0123456789ab", False),
     ],
-    ids=["another stack", "no stack", "this stack"],
+    ids=["another stack", "no stack", "another host", "this host"],
 )
 def test_a_delete_only_forgets_what_has_lost_the_marker_of_this_stack(server, nice_id, stays):
     ours = wanted(nice_id="pic-prod-0a0a0a0a-0123456789ab")

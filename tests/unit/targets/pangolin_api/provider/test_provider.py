@@ -122,13 +122,13 @@ def test_missing_and_malformed_inputs_are_named() -> None:
     assert says(chain(*found), "App.example.com", "app.example.com", "*.example.com")
 
 
-def test_another_host_is_a_replacement_and_everything_else_an_update() -> None:
+def test_another_visibility_is_a_replacement_and_everything_else_an_update() -> None:
     first, second = replace(TARGET, priority=100), replace(TARGET, port=81)
     one, two = (
         properties(wanted(targets=(first, second))),
         properties(wanted(targets=(second, TARGET, TARGET))),
     )
-    moved = {**two, "host": "new.example.com", "object": "apps/other"}
+    moved = {**two, "host": "new.example.com", "object": "apps/other", "private": True}
 
     async def act(calls: Calls) -> list[Any]:
         return [await calls.diff("1", one, new) for new in (two, moved)]
@@ -136,10 +136,11 @@ def test_another_host_is_a_replacement_and_everything_else_an_update() -> None:
     with serve() as server:
         same, other = with_provider(server, act)
     assert (same["changes"], same.get("diffs")) == ("DIFF_NONE", None)
-    assert (other["replaces"], other["diffs"]) == (["host"], ["host", "object"])
+    assert (other["replaces"], other["diffs"]) == (["private"], ["host", "private", "object"])
     assert other["deleteBeforeReplace"]
     assert other["detailedDiff"] == {
-        "host": {"kind": "UPDATE_REPLACE", "inputDiff": True},
+        "host": {"kind": "UPDATE", "inputDiff": True},
+        "private": {"kind": "UPDATE_REPLACE", "inputDiff": True},
         "object": {"kind": "UPDATE", "inputDiff": True},
     }
 
@@ -189,7 +190,7 @@ def test_a_resource_that_moved_to_another_host_comes_back_in_place() -> None:
 
 def test_another_resource_with_the_same_id_stays() -> None:
     """After a change of pic:pangolinUrl, the ids of the state mean other resources."""
-    state = properties(wanted("other.example.com"))
+    state = properties(wanted("other.example.com", nice_id="pic-shop-0b0b0b0b-0123456789ab"))
 
     async def act(calls: Calls) -> list[Any]:
         return [
@@ -203,6 +204,20 @@ def test_another_resource_with_the_same_id_stays() -> None:
         assert (found, server.writes) == (None, [])
     assert update == delete
     assert says(update, 1, "other.example.com")
+
+
+@pytest.mark.parametrize("host", ["old.example.com", HOST], ids=["open", "closed after the rename"])
+def test_the_old_name_of_a_renamed_resource_neither_changes_nor_deletes_it(host) -> None:
+    old = properties(wanted("old.example.com"))
+    state = {**old, "host": host}
+
+    async def act(calls: Calls) -> Any:
+        await failure(calls.update("1", state, old))
+        await calls.delete("1", state)
+        return (await calls.read("1", state, state)).get("id")
+
+    with published() as (server, _):
+        assert (with_provider(server, act), server.writes) == (None, [])
 
 
 def test_a_create_that_fails_half_way_leaves_its_id_to_the_engine() -> None:
