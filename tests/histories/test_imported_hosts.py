@@ -116,3 +116,11 @@ def test_the_printed_command_writes_lists_and_maps(lab):
     assert config["pic:hostPolicy"] == {"red": ["a.example.com"], "pic-external": ["b.example.com"]}
     assert config["pic:addressPolicy"] == {"pic-external": ["192.168.1.20:5000"]}
     assert config["pic:controllers"][0]["class"] == "traefik"
+
+
+def test_a_setting_is_called_replaced_only_if_its_meaning_changes(lab):
+    lab.project(hostPolicy={"red": ["a.org"]}, domains=["a.org", "b.org"])
+    same = ("--config", 'hostPolicy={"red":["a.org"]}', "--config", "domains=a.org, b.org")
+
+    assert "This replaces" not in lab.pic("init", *same).out
+    assert '{"red": ["a.org"]}' in lab.pic("init", "--config", "hostPolicy={}").out

@@ -22,6 +22,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Set
 from pic.planning.ownership import rebuild
 from pic.report.layout.blocks import sentence
+from pic.settings import plain_values
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
@@ -293,6 +294,8 @@ def _merge(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
     for key, value in values.items():
         lines.append(f"  {wording.setting(key)}: {value}")
         old = str(_as_flag(before.get(key, value)))
+        if plain_values.expand_text(key, before.get(key)) == plain_values.expand_text(key, value):
+            continue
         # A flag spells `true` as text, and the file may have a boolean.
         if old.lower() != str(_as_flag(value)).lower():
             lines.append(f"    This replaces {old}")
@@ -357,6 +360,8 @@ def _unwritten(answers: Mapping[str, object], why: Sequence[Line]) -> BindResult
 
 
 def _as_flag(value: object) -> object:
+    if isinstance(value, dict):
+        return json.dumps(value, default=str)
     if not isinstance(value, list):
         return value
     return ",".join(value) if all(isinstance(it, str) for it in value) else json.dumps(value)
