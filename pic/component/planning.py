@@ -50,7 +50,7 @@ class ComponentRequest:
         awaited: Those of `depends_on` that belong into this cluster.
         elsewhere: The clusters of those that have a provider with other settings, each with one.
         is_preview: Whether the engine has made nothing of the program.
-        may_refresh: Whether the engine may find a block from the dashboard. It would lift one that
+        may_refresh: Whether the engine may find a block from outside pic. It would lift one that
             the guard has not seen.
     """
 

@@ -25,8 +25,8 @@ class ReadMode(Enum):
 
     PLAN: To deploy or to review a change.
     WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
-    REFRESH: To deploy with an engine that may refresh. It would then find a block from the
-        dashboard, and lift it unless the guard has seen it too.
+    REFRESH: To deploy with an engine that may refresh. It would then find a block from outside
+        pic, and lift it unless the guard has seen it too.
     COMPARE: To find every difference in what pic sets.
     REPORT: To say who gets into each host.
     """

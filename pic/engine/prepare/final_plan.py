@@ -193,7 +193,7 @@ def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> Ru
 def _may_lose_block(context: RunContext, state: StackState) -> Iterator[LiveResource]:
     """Yield the hosts in which the engine may find a block that the plan has not read.
 
-    An import or a refresh brings a block from the dashboard into the state. The engine would then
+    An import or a refresh brings a block from outside pic into the state. The engine would then
     lift it, unless the guard has seen it too.
     """
     unblocked = {it.identity for it in state.resources.values() if not it.inputs.get("blockAccess")}

@@ -324,7 +324,7 @@ def _blocked(live: LiveResource) -> Hold:
 def _closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
     """Return the entry of a closed host: the one that it had, with the time of its closing."""
     # The protection from the dashboard must be remembered if someone deletes the resource there.
-    # The entry takes a block from the dashboard as pic's own, so that lifting it needs an approval.
+    # The entry takes a block from outside pic as pic's own, so that lifting it needs an approval.
     entry = replace(host.entry, block_access=host.approved.blocked)
     entry = with_protection_by_others(entry, host.approved)
     entry = replace(entry, gone="", spec_hash=serialise.UNSETTLED, reopened=False)

@@ -245,7 +245,7 @@ def _locks_to_write(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> 
 def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> Wanted:
     """Return `wanted`, but keep a live block that neither the plan nor the state knows of.
 
-    Someone may have blocked the host in the dashboard, and the guard has not judged the end of that
+    Someone may have blocked the host through the API, and the guard has not judged the end of that
     block. This can happen because Pulumi also updates hosts that planning has not read, for example
     to forget a health check that is off.
 
