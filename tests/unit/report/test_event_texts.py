@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.report import event_texts
@@ -95,11 +96,28 @@ def test_digests_are_sorted_and_short() -> None:
     assert [len(digest) for digest in digests] == [16, 16]
 
 
-def test_the_event_of_a_held_change_has_its_digest_and_is_no_news_for_that() -> None:
+def test_the_event_of_a_held_change_has_its_digest_and_is_news_with_another_one() -> None:
     held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
     notices = [replace(notice("a.example.com keeps its login", Reason.HELD), host=held.host)]
 
     [event] = event_texts.warnings(notices, [WEB], [held])
 
     assert says(event.text, held.digest)
-    assert event.digest == event_texts.warnings(notices, [WEB])[0].digest
+    [edited] = event_texts.warnings(notices, [WEB], [replace(held, digest="4567abcd")])
+    assert event.digest != edited.digest
+    with wording.using(wording.PlainPulumi()):
+        assert event.digest == event_texts.warnings(notices, [WEB], [held])[0].digest
+
+
+def test_the_event_of_several_held_changes_has_only_the_digest_of_the_one_that_it_shows() -> None:
+    first = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
+    second = replace(first, host="b.example.com", digest="4567abcd")
+    shown = replace(notice("a.example.com keeps its login", Reason.HELD), host=first.host)
+    hidden = replace(notice("b.example.com keeps its login", Reason.HELD), host=second.host)
+
+    [of_two_hosts] = event_texts.warnings([hidden, shown], [WEB], [first, second])
+    too_long = replace(shown, message="x" * MAX_MESSAGE)
+    [of_one_host] = event_texts.warnings([too_long, shown], [WEB], [first])
+
+    assert says(of_two_hosts.text, first.digest)
+    assert of_one_host.approval == ""
