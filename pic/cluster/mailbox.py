@@ -118,6 +118,13 @@ def published(transport: Transport, namespace: str) -> dict[str, bytes]:
     return found
 
 
+def list_watched_stacks(transport: Transport, namespace: str) -> list[str]:
+    """Return the stacks whose watcher has a note in a namespace; raises as `published` does."""
+    notes = _listed(transport, namespace, labelSelector=names.WATCHER_LABEL)
+    labels = (string_map(_metadata(note).get("labels"), "labels") for note in notes)
+    return sorted(of_note[names.WATCHER_LABEL] for of_note in labels)
+
+
 def _listed(transport: Transport, namespace: str, **selectors: str) -> list[Raw]:
     answer = transport.get(f"{_path(namespace)}?{urlencode(selectors)}")
     return maps(mapping(answer, "the list").get("items"), "items")

@@ -24,6 +24,7 @@ BUCKET_LABEL = "pic.ingress.k8s.io/bucket"
 # each label is the stack's name.
 STATUS_LABEL = "pic.ingress.k8s.io/status"
 APPROVAL_LABEL = "pic.ingress.k8s.io/approval"
+WATCHER_LABEL = "pic.ingress.k8s.io/watcher"
 BUCKET_TYPE = "kubernetes:core/v1:ConfigMap"
 UID_LABEL = "pic.ingress.k8s.io/uid"
 NAME_LABEL = "pic.ingress.k8s.io/name"

@@ -40,7 +40,7 @@ class Presence:
         body = {
             "apiVersion": "v1",
             "kind": CONFIG_MAP,
-            "metadata": {"name": self._name},
+            "metadata": {"name": self._name, "labels": {names.WATCHER_LABEL: self._stack}},
             "data": {"watcher": watcher, "renewed": self.transport.now()},
         }
         try:
@@ -81,8 +81,12 @@ class Presence:
             )
 
     @property
+    def _stack(self) -> str:
+        return self.config.label.removeprefix(f"{PROJECT}.")
+
+    @property
     def _name(self) -> str:
-        return names.name_of_stack(self.config.label.removeprefix(f"{PROJECT}."), "watcher")
+        return names.name_of_stack(self._stack, "watcher")
 
     def _request(self, method: str, query: str = "", body: object = None) -> object:
         namespace = register_namespace(self.config.settings)

@@ -10,7 +10,7 @@ from pic.model.register import timestamp
 from tests.support.api import Answer
 
 _STORED = re.compile(r"(/api/v1/namespaces/[^/]+/(?:secrets|events|configmaps))(?:/([^/]+))?")
-_MAILBOX = re.compile("status|approval|-watcher")
+_MAILBOX = re.compile("status|approval|watcher")
 
 
 class Stored:

@@ -8,7 +8,7 @@ from pic.cli import common, foreign
 from pic.cli.watcher import finding
 from pic.cli.watcher.finding import FoundStatus
 from pic.cluster.listing import StatusError
-from pic.core import wording
+from pic.core import logs, wording
 from pic.core.component_wording import ComponentRenderer
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.remedies import Approve
@@ -26,6 +26,8 @@ def add(verbs: common.Verbs) -> None:
         "Approve a change that the watcher in the cluster holds, or a run that its guard refuses."
         f" {pic} status shows the digest. The watcher deploys the change within seconds, and uses"
         " the approval once. An approval that no watcher takes expires after an hour.\n\n"
+        "A digest from an Event or from the log may be newer than the watcher's status. pic stores"
+        " it with a warning. If several watchers share the namespace, name one with --stack.\n\n"
         "This command works from any folder, with only a kubeconfig. You need the permissions to"
         " list and create ConfigMaps in the watcher's namespace. Without a watcher, approve a"
         f" change with {pic} up --acknowledge.",
@@ -40,11 +42,11 @@ def add(verbs: common.Verbs) -> None:
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    """Leave an approval for each digest, or for none if one of them is unknown."""
+    """Leave an approval for each digest, or for none if no watcher can take one of them."""
     digests = dict.fromkeys(filter(None, ",".join(options.digests).lower().split(",")))
     instead = _in_project(options, environment, ",".join(digests))
     try:
-        found = finding.candidates(options, environment)
+        found = finding.candidates(options, environment, with_unpublished=True)
         holders = {digest: _holder(digest, found) for digest in digests or [""]}
     except SettingsError as error:
         raise SettingsError([*error.problems, *instead]) from error
@@ -52,9 +54,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise ClusterError("\n".join([str(error), *instead])) from error
     for digest, holder in holders.items():
         _approve(digest, holder)
-        unknown = f"{digest}. Its change is unknown until the watcher can read all its targets"
-        print(f"Approved {visible(holder.status.offers.get(digest, unknown))}.")
-    print(f"The watcher has yet to deploy that. To see the result, run {wording.command('status')}")
+        if digest in holder.status.offers:
+            print(f"Approved {visible(holder.status.offers[digest])}.")
+        else:
+            print(f"Stored the approval of {digest}, whose change is unknown so far.")
+            logs.log(logs.WARN, _describe_unlisted(digest, holder))
+    are_listed = all(digest in holder.status.offers for digest, holder in holders.items())
+    task = "deploy" if are_listed else "check"
+    print(f"The watcher has yet to {task} that. To see the result, run {wording.command('status')}")
     return 0
 
 
@@ -73,23 +80,43 @@ def _in_project(
 
 
 def _holder(digest: str, found: Sequence[FoundStatus]) -> FoundStatus:
-    """Return the watcher that offers a digest, or that cannot tell since it lacks a target."""
-    for it in found:
-        if digest in it.status.offers:
-            it.end_if_stale()
-            return it
-    for it in found:
-        if it.status.shown.unread and not it.is_stale and DIGEST.fullmatch(digest):
-            return it
-    if all(it.is_stale for it in found):
-        found[0].end_if_stale()
+    """Return the watcher that a digest is meant for.
+
+    A busy watcher publishes late, so its status only helps to choose among several watchers. The
+    guard decides whether the digest approves anything.
+    """
+    if not DIGEST.fullmatch(digest):
+        raise SettingsError(
+            [
+                f"{visible(digest)!r} is not a digest, which has 12 or 16 hexadecimal digits. To"
+                f" see what is held, run {wording.command('status')}"
+            ]
+        )
+    offering = [watcher for watcher in found if digest in watcher.status.offers]
+    meant = offering or found
+    running = [watcher for watcher in meant if not watcher.has_stopped]
+    if not running:
+        meant[0].end_if_stale()
+    if offering or len(running) == 1:
+        return running[0]
+    for watcher in running:
+        if watcher.status.shown.unread:
+            return watcher  # It cannot list the changes of a target that it has not read.
+    names = visible(", ".join(watcher.status.stack for watcher in running))
     raise SettingsError(
-        [
-            f"the watcher in namespace {found[0].mailbox.namespace} holds no change with the"
-            f" digest {visible(digest)!r}. The change was deployed or undone, or is now a"
-            " different one, or is only seconds old. To see what is held, run"
-            f" {wording.command('status')}"
-        ]
+        [f"no watcher has published the digest {digest}. Name its stack with --stack: {names}"]
+    )
+
+
+def _describe_unlisted(digest: str, holder: FoundStatus) -> str:
+    """Return the warning about a digest that the status of its watcher lacks."""
+    cause = "The change may be newer than its status"
+    if holder.status.shown.unread:
+        cause = "The change may be in a target that it cannot read"
+    return (
+        f"the watcher of stack {visible(holder.status.stack)} has not published the digest"
+        f" {digest}. {cause}. If the digest matches no held change, the watcher logs a warning,"
+        " and drops the approval"
     )
 
 

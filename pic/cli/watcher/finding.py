@@ -8,11 +8,13 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common, foreign
+from pic.cli.views.status_view import Shown
 from pic.cli.watcher import document
 from pic.cli.watcher.document import Status
 from pic.cluster import listing, mailbox
 from pic.cluster.listing import StatusError, Transport
 from pic.cluster.mailbox import Mailbox
+from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
@@ -138,16 +140,20 @@ def find(options: argparse.Namespace, environment: Mapping[str, str]) -> FoundSt
     return _only(found)
 
 
-def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> list[FoundStatus]:
+def candidates(
+    options: argparse.Namespace, environment: Mapping[str, str], *, with_unpublished: bool = False
+) -> list[FoundStatus]:
     """Return the status of each stack that the flags may mean; raises as `find` does.
 
     Once there is one, the advice of this process is for the user of that watcher.
+    `with_unpublished` is as for `read_all`.
     """
     namespace = options.watcher or USUAL_NAMESPACE
     given = stack_config.overrides(options.config)
     if others := sorted(given.keys() - {"context", "kubeconfig"}):
         raise SettingsError([f"--config cannot change {wording.setting(others[0])} of a watcher"])
-    found = read_all(listing.connect(parse(given, {})[0], environment), namespace)
+    transport = listing.connect(parse(given, {})[0], environment)
+    found = read_all(transport, namespace, with_unpublished=with_unpublished)
     wanted = short_name(options.stack or "")
     if chosen := [it for it in found if wanted in ("", short_name(it.status.stack))]:
         wording.choose(Pod(program=wording.current().program, watcher=namespace))
@@ -162,17 +168,27 @@ def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> l
     )
 
 
-def read_all(transport: Transport, namespace: str) -> list[FoundStatus]:
+def read_all(
+    transport: Transport, namespace: str, *, with_unpublished: bool = False
+) -> list[FoundStatus]:
     """Return what the watchers have published in a namespace.
+
+    With `with_unpublished`, a watcher that has yet to publish its first status gets an empty one.
 
     Raises:
         ClusterError: The user may not read it, or it cannot be understood.
     """
     try:
         found = []
-        for stack, content in sorted(mailbox.published(transport, namespace).items()):
+        contents = mailbox.published(transport, namespace)
+        statuses = {stack: document.load(content) for stack, content in contents.items()}
+        if with_unpublished:
+            now = transport.now()
+            for stack in mailbox.list_watched_stacks(transport, namespace):
+                statuses.setdefault(stack, Status(stack, now, now, Shown(StatusReport())))
+        for stack, status in sorted(statuses.items()):
             box = Mailbox(transport, namespace, stack)
-            found.append(FoundStatus(document.load(content), box, transport.now(), box.last_seen()))
+            found.append(FoundStatus(status, box, transport.now(), box.last_seen()))
     except StatusError as error:
         raise ClusterError(
             f"cannot read the watcher's status: {error}. That needs the permission to list"

@@ -56,10 +56,15 @@ class PendingApprovals:
             if not self._has_warned:
                 self.log(logs.WARN, f"the watcher cannot read approvals: {error}")
             self._has_warned = True
-            return False
-        self._has_warned = False
+            found = self._waiting  # They still expire.
+        else:
+            self._has_warned = False
         now = self.transport.now()
-        ended = [it for it in found if it.uid in self._spent or expired(it.since, now, VALID)]
+        for approval in found:
+            if approval.uid not in self._spent and expired(approval.since, now, VALID):
+                self._spent.add(approval.uid)
+                self.log(logs.WARN, f"the approval of the digest {approval.digest} has expired")
+        ended = [it for it in found if it.uid in self._spent]
         self._remove(ended)
         before = self._waiting
         self._waiting = [it for it in found if it not in ended][:_MOST]

@@ -160,10 +160,10 @@ def test_the_command_of_an_event_leads_to_the_one_that_needs_no_project(cluster)
     assert complains(result, 2, f"pic acknowledge {'0' * 16}")
 
 
-def test_one_unknown_digest_approves_nothing(cluster):
+def test_one_malformed_digest_approves_nothing(cluster):
     digest = cluster.hold()
 
-    assert complains(cluster.anywhere("acknowledge", f"{digest},{'0' * 16}"), 2, "0" * 16)
+    assert complains(cluster.anywhere("acknowledge", f"{digest},{'0' * 15}"), 2, "0" * 15)
     assert cluster.approvals == []
 
 
@@ -233,7 +233,7 @@ def test_only_the_remedy_of_the_last_run_is_an_offer_and_not_its_text(cluster):
     first, second, quoted = "a" * 12, "b" * 12, "c" * 12
     cluster.publish(PIC_LAST_ERROR=f"--acknowledge {quoted}", PIC_LAST_DIGEST=f"{first},{second}")
 
-    assert cluster.anywhere("acknowledge", quoted)[0] == 2
+    assert document.load(cluster.content).offers.keys() == {first, second}
     assert cluster.anywhere("acknowledge", f"{first},{second}")[0] == 0
     assert cluster.approvals == [first, second]
 
@@ -274,15 +274,34 @@ def test_an_unread_pangolin_is_not_an_empty_one(cluster, command):
     assert (code, "listResources" in out, "listResources" in err) == (5, True, True)
 
 
-@pytest.mark.parametrize("command", ["status", f"explain {HOST}", "acknowledge DIGEST"])
+@pytest.mark.parametrize("command", ["status", f"explain {HOST}"])
 def test_a_status_that_is_not_renewed_is_no_success(cluster, command):
-    words = command.replace("DIGEST", cluster.hold()).split()
+    cluster.hold()
     cluster.wait(3 * 86_400)
 
-    code, _, err = cluster.anywhere(*words)
+    code, _, err = cluster.anywhere(*command.split())
 
-    assert (code, cluster.approvals) == (5, [])
+    assert code == 5
     assert says(err, "3 days", "kubectl -n pic")
+
+
+def test_a_watcher_that_is_too_busy_to_renew_its_status_gets_an_approval(cluster):
+    digest = cluster.hold()
+    cluster.wait(3 * 86_400)
+
+    assert (cluster.anywhere("acknowledge", digest)[0], cluster.approvals) == (0, [digest])
+
+
+def test_an_unpublished_digest_needs_the_name_of_one_among_several_watchers(cluster):
+    digest = "0" * 16
+    cluster.publish()
+    cluster.presence("lab").announce("pid 2")
+
+    assert complains(cluster.anywhere("acknowledge", digest), 2, "--stack", "lab, prod")
+    code, out, err = cluster.anywhere("acknowledge", digest, "--stack", "lab")
+
+    assert (code, [*cluster.stored.named("approval")]) == (0, [f"pic-lab-approval-{digest}"])
+    assert says(out + err, digest, "lab", "not published")
 
 
 @pytest.mark.parametrize("command", ["status", f"acknowledge {'0' * 16}"])

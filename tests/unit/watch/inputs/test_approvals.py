@@ -76,6 +76,18 @@ def test_an_approval_that_no_watcher_took_expires(desk):
 
     assert not desk.approvals.check()
     assert desk.stored.objects == {}
+    assert says(desk.lines, DIGEST, "expired")
+
+
+def test_an_approval_expires_while_the_approvals_cannot_be_read(desk):
+    desk.mailbox.approve(DIGEST)
+    desk.approvals.check()
+    desk.stored.forbidden = {"GET"}
+    assert not desk.approvals.check()
+
+    desk.api.time += VALID.total_seconds() + 1
+
+    assert (desk.approvals.check(), desk.approvals.digests) == (True, OWN)
 
 
 def test_unreadable_approvals_are_logged_once_and_stop_nothing(desk):
