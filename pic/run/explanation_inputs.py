@@ -15,6 +15,7 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import LinkResult, as_recorded
+from pic.planning.guard.refusals import refusals_of
 from pic.run import published_status
 from pic.run.run_context import RunContext, gather, read_in_detail
 from pic.run.sources import Sources
@@ -142,4 +143,21 @@ def explainer(context: RunContext, next_run: RunContext | None = None) -> Explai
     hosts = memory.register.hosts
     accepted_digests = {it.digest for it in (next_run or context).plan.held}
     hidden_digests = frozenset(it.digest for it in plan.held) - accepted_digests
-    return Explainer(snapshot, context.settings, plan, changes, log, hosts, errors, hidden_digests)
+    return Explainer(
+        snapshot,
+        context.settings,
+        plan,
+        changes,
+        log,
+        hosts,
+        errors,
+        hidden_digests,
+        is_run_refused=_is_refused(next_run or context),
+    )
+
+
+def _is_refused(context: RunContext) -> bool:
+    """Say whether the guard refuses a whole run. Only a cluster and its live hosts show that."""
+    if not context.snapshot.cluster_id or context.lacks_hosts:
+        return False
+    return bool(refusals_of(context.changes, context.settings))

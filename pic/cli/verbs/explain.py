@@ -7,9 +7,10 @@ from difflib import get_close_matches
 
 from pic.cli import common
 from pic.cli.review import file_flags, file_summary, reporting
+from pic.cli.views.status_view import refusal_of
 from pic.cli.watcher import finding
 from pic.core import wording
-from pic.core.errors import SettingsError
+from pic.core.errors import RefusedError, SettingsError
 from pic.core.text import json_text, visible
 from pic.model.names import (
     ASKING_KINDS,
@@ -92,7 +93,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     explainer = explanation_inputs.explainer(stack_status.context, planned)
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
-    text = _text(explanations, source, stack_status, explainer, as_json=as_json)
+    refusal = refusal_of(planned) if explainer.is_run_refused else None
+    text = _text(explanations, source, stack_status, explainer, refusal=refusal, as_json=as_json)
     sys.stdout.write(text)
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
@@ -260,12 +262,13 @@ def _listed(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
     )
 
 
-def _text(
+def _text(  # noqa: PLR0913 - the parts of the report, and its format
     explanations: Sequence[Explanation],
     source: SourceAccount | None,
     stack_status: StackStatus,
     explainer: Explainer,
     *,
+    refusal: RefusedError | None,
     as_json: bool,
 ) -> str:
     plan = explainer.plan
@@ -275,10 +278,15 @@ def _text(
             for it in explanations
         ]
         document = {**report.document(hosts, source), **read_failures_json(plan.unread)}
+        if refusal:
+            document["nextRunRefused"] = str(refusal)
         return json_text(document) + "\n"
     absent = accounts.absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
     parts += [report.render(it, stack_status.chain(it)) for it in explanations]
+    if refusal:
+        lines = f"The guard refuses the next run: {refusal}".split("\n")
+        parts.insert(0, report.visible_lines(lines))
     return "\n\n".join(filter(None, (text_report.unread(plan.unread), *parts))) + "\n"
 
 

@@ -205,7 +205,13 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
         message = explained.kind.absent
         if explained.entry and not explained.entry.gone:
             message += ", although the register lists it. Someone may have deleted it"
-        yield Step(Link.RESOURCE, State.BROKEN, message, wording.sentence(Deploy()))
+        advice = wording.sentence(Deploy())
+        if explained.is_run_refused:
+            advice = (
+                f"The guard refuses the whole next run. Resolve that as {wording.command('status')}"
+                f" says, and {wording.step(Deploy())}"
+            )
+        yield Step(Link.RESOURCE, State.BROKEN, message, advice)
     else:
         yield from _unchecked("pic has read only files")
 
@@ -302,7 +308,11 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     # Pangolin itself shows the block, and the register has no block that pic has set.
     elif live.is_observed and entry and not (entry.block_access or entry.is_blocked_by_guard):
         message += ", and pic did not set the block"
-        fix = "If that is not intended, remove the block in Pangolin"
+        fix = (
+            "Pangolin's dashboard cannot show or lift a block. If it is not intended, send"
+            f' {{"blockAccess": false}} to POST /v1/resource/{live.pangolin_id} of the Integration'
+            " API"
+        )
         if explained.resource and not explained.resource.policy.blocked:
             fix = (
                 f"To lift the block, {wording.step(Deploy('--full'))}. To keep it, set the"

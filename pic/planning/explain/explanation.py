@@ -249,6 +249,7 @@ class Explanation(HostOrPort):
         unserved_dns_sources: The sources that ask for its DNS record in a stack that manages none.
         unoffered: The digests that a usual run does not accept, so no report offers them.
         is_foreign: Whether Pangolin has a resource for it that no stack of pic manages.
+        is_run_refused: Whether the guard refuses the next run as a whole.
     """
 
     host: str
@@ -274,6 +275,7 @@ class Explanation(HostOrPort):
     unserved_dns_sources: tuple[Ref, ...] = ()
     unoffered: frozenset[str] = frozenset()
     is_foreign: bool = False
+    is_run_refused: bool = False
 
     def approval(self, held: Held) -> str:
         """Return the instruction that approves a held change, without a full stop."""
@@ -306,6 +308,7 @@ class Explainer:
     Attributes:
         record_errors: What `pic status` says of the DNS records in error, by host and family.
         unoffered: The digests that no usual run accepts, because it reads less than this plan.
+        is_run_refused: Whether the guard refuses the next run as a whole.
     """
 
     snapshot: Snapshot
@@ -316,6 +319,7 @@ class Explainer:
     register: Mapping[str, HostEntry]
     record_errors: Mapping[Key, str] = field(default_factory=dict)
     unoffered: frozenset[str] = frozenset()
+    is_run_refused: bool = False
 
     @cached_property
     def _index(self) -> HostIndex:
@@ -438,6 +442,7 @@ class Explainer:
             unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,
             is_foreign=host in self.foreign_hosts,
+            is_run_refused=self.is_run_refused,
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:
