@@ -1,7 +1,6 @@
 """Chooses the renderer that words the advice of a command line."""
 
 import argparse
-import contextlib
 import re
 from collections.abc import Mapping
 from dataclasses import replace
@@ -11,11 +10,11 @@ from pic.cli import naming
 from pic.core import credentials, wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
+from pic.settings import project_file
 from pic.settings.stack_file import short_name, stacks
 
 # The job of a schedule sets this for its `pic up`.
 SCHEDULE_VARIABLE = "PIC_SCHEDULE"
-_READING_VERBS = ("plan", "diff", "explain", "status")
 # Without these overrides, a command would find other hosts, and so accept no digest.
 _REPEATED = re.compile(r"(pic:)?(stackId|takeOver)=[\w.,:-]+")
 
@@ -30,54 +29,16 @@ class PullRequestRenderer(Renderer):
         return super().step(remedy)
 
 
-class Schedule(Renderer):
-    """Advises the user of a scheduled job, whose own `pic up` would share no lock."""
-
-    place = "input acknowledge"
-
-    def how_to_approve(self, digest: str) -> str:
-        """Name the manual start of the job."""
-        return f"start the scheduled job by hand, with {digest} in the {self.place}"
-
-    def step(self, remedy: Remedy) -> str:
-        """Approve through the job."""
-        if isinstance(remedy, Approve):
-            return self.how_to_approve(remedy.digest)
-        return super().step(remedy)
-
-
-class GitLabSchedule(Schedule):
-    """The same on GitLab, where a project may forbid the variables of a single pipeline."""
-
-    place = "project's CI/CD variable PIC_ACKNOWLEDGE"
-
-
-_SCHEDULES = {"github": Schedule, "gitlab": GitLabSchedule, "gitea": Schedule, "forgejo": Schedule}
-
-
 def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[Renderer]:
     if environment.get(SCHEDULE_VARIABLE):
-        return GitLabSchedule if environment.get("GITLAB_CI") else Schedule
+        return wording.GitLabSchedule if environment.get("GITLAB_CI") else wording.Schedule
     if environment.get("PIC_INPUT_VERB") == "diff":
         return PullRequestRenderer
-    if getattr(options, "verb", "") in _READING_VERBS:
-        return _by_workflow(getattr(options, "stack", None))
-    return Renderer
-
-
-def _by_workflow(stack: str | None) -> type[Renderer]:
-    """Advise the job if this folder has a schedule for the stack that keeps its own state."""
-    from pic.cli.project_files.pipeline_files import single_path  # noqa: PLC0415 - no deployment needs it
-
+    stack = getattr(options, "stack", None)
     names = [short_name(stack)] if stack else stacks(Path())
     if len(names) != 1:
         return Renderer
-    for forge, kind in _SCHEDULES.items():
-        file = Path(single_path(forge, "schedule", names[0]))
-        with contextlib.suppress(OSError):
-            if file.is_file() and b"--state-namespace=" in file.read_bytes():
-                return kind
-    return Renderer
+    return project_file.find_schedule(Path(), names[0]) or Renderer
 
 
 def choose(

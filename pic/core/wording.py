@@ -52,9 +52,11 @@ class Renderer:
         password_variable: The variable in which the user has given the password of Pi-hole.
         is_offline: Whether the run reads only files, and so may have no settings at all.
         is_component: Whether the user has a `pic.Exposure`, and so no stack file and no `pic up`.
+        is_scheduled: Whether a scheduled job deploys, so that no command line can be copied for it.
     """
 
     is_component: ClassVar[bool] = False
+    is_scheduled: ClassVar[bool] = False
 
     program: str = "pic"
     stack_flags: str = ""
@@ -91,6 +93,10 @@ class Renderer:
         names_stack = verb in ("up", "destroy") and arguments
         words = (self.program, verb, self.stack_flags if names_stack else "", arguments)
         return " ".join(filter(None, words))
+
+    def command_for_stack(self, verb: str, arguments: str = "") -> str:
+        """Return a command line that names the stack if the user must."""
+        return " ".join(filter(None, (self.command(verb), self.stack_flags, arguments)))
 
     def overview(self) -> str:
         """Return the command that lists every source with its hosts."""
@@ -146,6 +152,48 @@ class PlainPulumi(Renderer):
     def approval(self, digest: str) -> str:
         """Return the command with the digest in its environment, since Pulumi has no such flag."""
         return f"PIC_ACKNOWLEDGE={digest} pulumi up {self.stack_flags}".rstrip()
+
+
+class Schedule(Renderer):
+    """Advises the user of a scheduled job, whose own `pic up` would share no lock."""
+
+    is_scheduled = True
+    place = "input acknowledge"
+
+    def command(self, verb: str, arguments: str = "") -> str:
+        """Name the job in place of `pic up`."""
+        # A lock is in the state that this process has read, which need not be the job's.
+        if verb != "up" or arguments == "--steal-locks":
+            return super().command(verb, arguments)
+        if arguments in ("", "--yes"):
+            return "the scheduled job"
+        return f"the scheduled job once with {arguments} added to its command"
+
+    def command_for_stack(self, verb: str, arguments: str = "") -> str:
+        """Return a command line that names the stack. The job knows its stack."""
+        if verb == "up":
+            return self.command(verb, arguments)
+        return super().command_for_stack(verb, arguments)
+
+    def approval(self, digest: str) -> str:
+        """Name the manual start of the job."""
+        return f"start the scheduled job by hand, with {digest} in the {self.place}"
+
+    def passing_check(self, digest: str, quote: Quote = str) -> str:  # noqa: ARG002 - overrides
+        """Return nothing, since the job waits for no review."""
+        return ""
+
+    def step(self, remedy: Remedy) -> str:
+        """Approve through the job."""
+        if isinstance(remedy, Approve):
+            return self.approval(remedy.digest)
+        return super().step(remedy)
+
+
+class GitLabSchedule(Schedule):
+    """The same on GitLab, where a project may forbid the variables of a single pipeline."""
+
+    place = "project's CI/CD variable PIC_ACKNOWLEDGE"
 
 
 # Not a context variable, because threads make messages too.
@@ -212,12 +260,17 @@ def command(verb: str, arguments: str = "") -> str:
 
 def for_stack(verb: str, arguments: str = "") -> str:
     """Return a command line that names the stack if the user must, such as `pic init --stack a`."""
-    return " ".join(filter(None, (command(verb), _renderer.stack_flags, arguments)))
+    return _renderer.command_for_stack(verb, arguments)
 
 
 def deployer() -> str:
     """Return what deploys the stack, such as `pic up`."""
     return _renderer.deployer()
+
+
+def local_deployer() -> str:
+    """Return what deploys with the tools and the state that this process sees. A job has others."""
+    return f"{_renderer.program} up" if _renderer.is_scheduled else deployer()
 
 
 def approval(digest: str) -> str:

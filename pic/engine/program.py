@@ -42,6 +42,7 @@ from pic.report import hosts_output
 from pic.run import pending_deletions, stack_config
 from pic.run.run_context import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig
+from pic.settings import project_file
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
@@ -79,7 +80,8 @@ def run(
     # A run is short and frees little memory, so garbage collection only costs time.
     gc.disable()
     words = processes.command_line()
-    wording.choose(wording.PlainPulumi(stack_flags=selection.stack_flags(words)))
+    renderer = project_file.find_schedule(Path(), pulumi.get_stack()) or wording.PlainPulumi
+    wording.choose(renderer(stack_flags=selection.stack_flags(words)))
     _record_cli(environment)
     hooks = Hooks()
     try:

@@ -284,7 +284,10 @@ def next_steps(
     for key, value in found.settings.items():
         lines[-1] += " \\"
         lines += _setting(key, str(value))
-    lines.append(f"  {wording.command('up')} {named}".rstrip())
+    if wording.current().is_scheduled:
+        lines.append(f"Then commit, push, and run {wording.deployer()}.")
+    else:
+        lines.append(f"  {wording.command('up')} {named}".rstrip())
     return list(map(visible, lines))
 
 

@@ -17,6 +17,7 @@ from typing import NamedTuple
 from jinja2 import Environment, StrictUndefined, Template
 from markupsafe import Markup
 
+from pic.core import wording
 from pic.core.text import visible
 from pic.report.explain import exposure, history
 from pic.report.explain.exposure import ExposureReport, HostRow
@@ -73,7 +74,11 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
         columns = (columns[0], _WHO, *columns[2:])
     style = asset("page.css")
     script = asset("page.js")
+    renderer = wording.current()
+    if shown.stack:
+        renderer = renderer.for_stack(shown.stack)
     return _template().render(
+        renderer=renderer,
         policy=_policy(style, script),
         style=_trusted(style),
         script=_trusted(script),

@@ -1,6 +1,7 @@
-"""Reads whose Pulumi project a folder is, and reads and sets its backend."""
+"""Reads whose Pulumi project a folder is and what deploys it, and reads and sets its backend."""
 
 import json
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -51,6 +52,25 @@ def foreign(content: object) -> str:
 def backend(root: Path) -> str:
     """Return the URL of the backend that the project names; empty if it names none."""
     return _option(root, "backend", "url")
+
+
+def find_schedule(root: Path, stack: str) -> type[wording.Schedule] | None:
+    """Return the renderer of a stack's scheduled job; None unless it has one with its own state.
+
+    With a shared state backend, users may deploy from their own machines too.
+    """
+    name = f"pic-schedule-{stack}"
+    for path, renderer in (
+        (f".github/workflows/{name}.yml", wording.Schedule),
+        (f"{name}.gitlab-ci.yml", wording.GitLabSchedule),
+        (f".gitea/workflows/{name}.yml", wording.Schedule),
+        (f".forgejo/workflows/{name}.yml", wording.Schedule),
+    ):
+        file = root / path
+        with suppress(OSError):
+            if file.is_file() and b"--state-namespace=" in file.read_bytes():
+                return renderer
+    return None
 
 
 def refreshes(root: Path) -> bool:

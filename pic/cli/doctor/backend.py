@@ -78,6 +78,8 @@ def _backend(context: DoctorContext, stack: str | None) -> Iterator[Finding]:
     url = _USER_INFO.sub("//…@", _url(context))
     if stack and short_name(stack) not in names:
         advice = f"{wording.deployer()} creates the stack, or run pulumi stack init {stack}"
+        if wording.current().is_scheduled:
+            advice = f"{wording.deployer()} keeps its own state in the cluster"
         yield passed("backend", f"{url} has no stack {stack} yet", advice)
     else:
         yield passed("backend", url)
@@ -203,7 +205,9 @@ def _lock(
             return passed(name, message, "wait until that run ends")
         case LockOwner.ENDED:
             message = f"{lock} has the lock, but that process has ended"
-            return failed(name, message, f"{wording.deployer()} removes the lock, or run {remedy}")
+            return failed(
+                name, message, f"{wording.local_deployer()} removes the lock, or run {remedy}"
+            )
         case LockOwner.UNKNOWN:
             # This machine has no record of the run, so only the age of the lock tells.
             message = (

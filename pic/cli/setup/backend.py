@@ -125,7 +125,7 @@ def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) ->
         yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_shared()}"
     elif not is_configured(root, environment):
         yield (
-            f"{wording.deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
+            f"{wording.local_deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
             f" {wording.for_stack('init')} --backend {IN_FOLDER} to keep the state in this folder"
         )
     recorded = project_file.backend(root)

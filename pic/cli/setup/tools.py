@@ -22,12 +22,13 @@ def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterat
         return
     folder = installation.home(environment)
     question = (
-        f"{wording.deployer()} needs {missing}.\n"
+        f"{wording.local_deployer()} needs {missing}.\n"
         f"Download to {folder} with Pulumi's installer? [y/N] "
     )
     if not (agreed or confirm(ask, question)):
         yield (
-            f"{wording.deployer()} needs {missing}. To install, run {wording.for_stack('init')}"
+            f"{wording.local_deployer()} needs {missing}. To install, run"
+            f" {wording.for_stack('init')}"
             " --install-pulumi"
         )
         return

@@ -70,11 +70,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if state is None:
         # The engine previews only a stack that exists, and a preview must not create one.
         code = reporting.deliver(comparison.review, options, environment)
-        common.say(
-            options,
-            f"the engine was not asked: the backend has no stack {stack} yet. {wording.deployer()}"
-            " creates it",
-        )
+        why = f"the backend has no stack {stack} yet. {wording.deployer()} creates it"
+        if wording.current().is_scheduled:
+            why = f"{wording.deployer()} keeps its own state in the cluster"
+        common.say(options, f"the engine was not asked: {why}")
         return code
     state.obstacles.refuse(stack)
     # The engine is asked about what the report shows, even if the guard refuses that.

@@ -102,6 +102,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
+    if wording.current().is_scheduled and not environment.get(renderers.SCHEDULE_VARIABLE):
+        logs.log(
+            logs.WARN,
+            "a scheduled job deploys this stack. This run shares neither the job's state nor its"
+            " lock. It may set each password again, which signs visitors out. Deploy through the"
+            f" scheduled job instead ({wording.command('help')} run-on-a-schedule)",
+        )
     record = RunOutcome()
     code = 0
     error: PicError | None = None

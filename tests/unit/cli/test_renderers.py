@@ -4,7 +4,7 @@ from argparse import Namespace
 
 from pic.cli import renderers
 from pic.core import wording
-from pic.core.remedies import Approve, Set
+from pic.core.remedies import Approve, Deploy, Set
 from tests.support.wording import says
 
 
@@ -37,3 +37,12 @@ def test_a_warning_on_a_pull_request_names_no_second_way_to_approve():
 
     assert says(wording.step(Approve("12")), "digest 12")
     assert wording.step(Set("maxMoves")) == "set pic:maxMoves"
+
+
+def test_a_schedule_names_the_job_for_each_deployment():
+    renderers.choose(Namespace(stack="prod"), {renderers.SCHEDULE_VARIABLE: "true"})
+
+    assert wording.step(Deploy()) == wording.step(Deploy("--yes")) == "run the scheduled job"
+    assert says(wording.for_stack("up", "--full"), "scheduled job", "--full")
+    assert wording.for_stack("init") == "pic init --stack prod"
+    assert wording.local_deployer() == "pic up"

@@ -257,7 +257,7 @@ def test_a_new_project_gives_its_schedule_a_pic_and_one_advice(url, api, monkeyp
         ("gitlab", "status", None, "", "variable PIC_ACKNOWLEDGE"),
         ("github", "diff", "lab", "", "pic up"),
         ("github", "diff", "prod", "s3://shared", "pic up"),
-        ("github", "up", "prod", "", "pic up"),
+        ("github", "up", "prod", "", "input acknowledge"),
     ],
 )
 def test_a_job_with_its_own_state_is_the_way_to_approve(forge, verb, stack, backend, advice):
