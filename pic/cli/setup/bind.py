@@ -12,7 +12,16 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pic.cli.setup import controllers, gateways, readiness, register, target, tenants, tunnels
+from pic.cli.setup import (
+    auto_approve,
+    controllers,
+    gateways,
+    readiness,
+    register,
+    target,
+    tenants,
+    tunnels,
+)
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
@@ -231,6 +240,7 @@ def write_stack_file(  # noqa: PLR0913 - the last seven are optional
         # A script or an existing stack may rely on the default, which is less strict.
         if is_asked and asked and settings.capabilities.hosts:
             values.setdefault("foreignProtection", "hold")
+            values.update(auto_approve.choose(values, ask))
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
     # The namespace of a job is among the steps to which the user has yet to agree.
@@ -305,6 +315,11 @@ def _merge(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
 def _next_steps(stack: str, verbs: Sequence[str]) -> Sequence[str]:
     if not verbs:
         return ()
+    if wording.current().is_scheduled:
+        return (
+            f"  {wording.for_stack('diff')}",
+            f"Then commit, push, and run {wording.deployer()}.",
+        )
     return (
         *(f"  {wording.for_stack(verb)}" for verb in verbs),
         "Or deploy with Pulumi itself:",

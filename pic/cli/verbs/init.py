@@ -72,7 +72,8 @@ def add(verbs: common.Verbs) -> None:
         " add pic.Exposure to your program.\n\n"
         "At a terminal, pic asks for what it cannot find out, and asks again after a bad answer."
         " It writes no new stack while an answer is missing that the stack needs to expose a host."
-        " A new stack for which pic has asked gets pic:foreignProtection: hold."
+        " A new stack for which pic has asked gets pic:foreignProtection: hold. For such a"
+        " stack, pic also proposes pic:autoApprove: explicit."
         " Without a terminal, pic asks nothing. Pangolin's Integration API is the recommended"
         " target. Choose it with --pangolin-url and --pangolin-org, whose defaults are the"
         " variables PANGOLIN_URL and PANGOLIN_ORG. If PIHOLE_URL is"
@@ -324,7 +325,7 @@ def _is_clone_without_command(root: Path, environment: Mapping[str, str]) -> boo
 
 def _clone_advice(stack: str, *, deploys_next: bool) -> Iterable[str]:
     yield "In this clone, type .venv/bin/python -m pic in place of pic."
-    if deploys_next:
+    if deploys_next and not wording.current().is_scheduled:
         yield from (
             "",
             "Next:",

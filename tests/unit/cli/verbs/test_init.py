@@ -181,6 +181,25 @@ def test_only_a_new_stack_for_which_init_asks_holds_foreign_protections(
         init_at_terminal(monkeypatch, keyboard, *words)
 
         assert StackFile(Path.cwd(), "prod").settings().get("foreignProtection") == written
+        assert StackFile(Path.cwd(), "prod").settings().get("autoApprove") == (
+            written and "explicit"
+        )
+
+
+@pytest.mark.parametrize(
+    ("typed", "flags", "written"),
+    [("y", "", "explicit"), ("what\nn", "", "none"), ("y", "--config autoApprove=none", "none")],
+)
+def test_a_user_decides_whether_deliberate_edits_need_approval(
+    monkeypatch, api, typed, flags, written
+):
+    is_ready(api)
+    words = ALL_ANSWERS.replace("--tenants many", flags).split()
+
+    _, text = init_at_terminal(monkeypatch, Keyboard(f"many\n{typed}\n"), *words)
+
+    assert StackFile(Path.cwd(), "prod").settings()["autoApprove"] == written
+    assert ("autoApprove" in text) == (not flags)
 
 
 @pytest.mark.slow
@@ -220,7 +239,9 @@ def test_init_does_not_ask_what_a_flag_says(
 ) -> None:
     is_ready(api)
 
-    code, text = init_at_terminal(monkeypatch, Keyboard("n\n"), *words)
+    code, text = init_at_terminal(
+        monkeypatch, Keyboard("n\n"), *words, "--config", "autoApprove=none"
+    )
 
     before, first_line, rest = text.partition(API_QUESTION.splitlines()[0])
     # The terminal wraps the question.
@@ -238,7 +259,13 @@ def test_init_takes_an_empty_answer_as_the_default(
 
     settings = StackFile(root, "prod").settings()
     assert (code, settings.pop("registerNamespace")) == (0, "pic")
-    assert settings.keys() == {"tunnelNamespaces", "clusterId", "stackId", "foreignProtection"}
+    assert settings.keys() == {
+        "tunnelNamespaces",
+        "clusterId",
+        "stackId",
+        "foreignProtection",
+        "autoApprove",
+    }
     assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
 
 
