@@ -12,6 +12,10 @@ _FATES: Mapping[Fate, str] = {
     Fate.DELETED: "If this affects the whole of a host that is already exposed, pic removes it.",
     Fate.HELD: "If this affects the whole of a host that is already exposed, it stays as it is.",
 }
+_FATE_BY_ADDRESS = (
+    "If a machine has a new address, its host stays as it is while its old addresses are allowed."
+    " Otherwise pic removes the path, or the whole host."
+)
 
 
 def named(name: str) -> Reason | None:
@@ -32,7 +36,9 @@ def paragraphs_about(reason: Reason) -> list[str]:
     """Return the cause of a notice, what it does to a host, and the remedy."""
     advice = reason.advice
     paragraphs = [advice.cause]
-    if advice.fate in _FATES:
+    if reason is Reason.EXTERNAL_NAME_REFUSED:
+        paragraphs.append(_FATE_BY_ADDRESS)
+    elif advice.fate in _FATES:
         paragraphs.append(_FATES[advice.fate])
     paragraphs.append(f"What to do: {advice.remedy}")
     return paragraphs

@@ -208,20 +208,31 @@ class Resolver:
                 f"the externalName of Service {service.name} is not usable: {error}",
             ) from error
 
+    def allows(self, namespace: str, address: str, port: int) -> bool:
+        """Say whether an ExternalName Service of a namespace may lead to an address and port."""
+        if f"{address}:{port}" in self.settings.address_policy.get(namespace, ()):
+            return True
+        return self.settings.allow_external_name and not addresses.is_ipv4(address)
+
+    def find_service_at(self, address: str) -> Service | None:
+        """Return the Service that has a DNS name inside the cluster; None if there is none."""
+        name, _, rest = address.partition(".")
+        namespace = rest.partition(".")[0]
+        if self.services is None or address != self._address(name, namespace):
+            return None
+        return self.services.get((namespace, name))
+
     def _check_allowed(self, service: Service, address: str, port: int) -> None:
         """Raise a `BackendError` unless a Service's namespace may expose an address and port."""
+        if self.allows(service.namespace, address, port):
+            return
         settings = self.settings
         entry = f"{address}:{port}"
-        if entry in settings.address_policy.get(service.namespace, ()):
-            return
-        is_name = not addresses.is_ipv4(address)
-        if is_name and settings.allow_external_name:
-            return
         message = (
             f"Service {service.name} has type ExternalName, and leads to {entry}. List that for"
             f" the namespace {service.namespace} in {wording.setting('addressPolicy')}"
         )
-        if is_name:
+        if not addresses.is_ipv4(address):
             message += f", or allow every name with {wording.setting('allowExternalName')}"
         # Releases up to 30c9d64d hold such a host, so an upgrade alone must not delete it.
         if settings.allow_external_name and not settings.address_policy:
