@@ -713,6 +713,8 @@ class Plan:
         asked: The access as code that the sources of each host ask for, if a change of it waits.
         held_earlier: The held changes with the digests that earlier releases printed for them.
         at_stake: The hosts for which the guard has to know all that their deletion would lose.
+        deletion_losses: What is lost with each port and each switched-off host that the run
+            deletes, by host.
         closing: The open hosts that pic closes in place of removing them, unless their deletion is
             approved. Each has the version of its entry in the register.
     """
@@ -734,6 +736,7 @@ class Plan:
     held_earlier: tuple[Held, ...] = field(default=(), compare=False)
     at_stake: frozenset[str] = field(default=frozenset(), compare=False)
     closing: Mapping[str, str] = field(default_factory=dict, compare=False)
+    deletion_losses: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
 
     @property
     def hosts(self) -> set[str]:

@@ -315,6 +315,7 @@ class Changes:
         closing: The hosts that pic closes in place of removing them, unless their deletion is
             approved. Each has the version of its entry.
         closed_count: How many of the live hosts an earlier run has closed.
+        deletion_losses: As in `Plan`.
     """
 
     stack: str
@@ -345,6 +346,7 @@ class Changes:
     record_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
     closing: Mapping[str, str] = field(default_factory=dict, compare=False)
     closed_count: int = field(default=0, compare=False)
+    deletion_losses: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
 
     @property
     def rewritten(self) -> tuple[Update | Move, ...]:
@@ -479,6 +481,7 @@ def between(
         # The hosts that Kubernetes has deleted together with their sources since the last run.
         collected=change_reasons.collected(plan, memory.stored, snapshot.live),
         closing=plan.closing,
+        deletion_losses=plan.deletion_losses,
     )
     # A plain `pulumi up` may have made a change since it failed.
     failures = snapshot.failures.get(stack, {})

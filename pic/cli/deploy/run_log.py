@@ -98,6 +98,7 @@ class _OutcomeLog:
         described = () if context.has_report else context.changes.written
         self.access = {it.host: str(it.policy.label) for it in described}
         self.losses = {it.host: ", ".join(it.losses) for it in described if it.losses}
+        self.deletion_losses = context.changes.deletion_losses
         self.records = {record_id(record): record for record in context.plan.records}
         self.old_ips = {
             record_id(update.record): update.live.ip for update in context.changes.records.updated
@@ -124,6 +125,8 @@ class _OutcomeLog:
             fields["access"] = self.access[host]
         if host in self.losses and op == "update":
             fields["loses"] = self.losses[host]
+        if op == "delete" and self.deletion_losses.get(host):
+            fields["loses"] = ", ".join(self.deletion_losses[host])
         return LogLine(logging.INFO, f"resource {RESULTS[op]}", fields)
 
     def unread_line(self, failure: Failure) -> LogLine:

@@ -67,7 +67,9 @@ class ChangeBlocks:
         source = ingress_words.source(host)
         if isinstance(host, LiveResource):
             why = "removed while its move is held" if change.awaits_move else change.why or source
-            return Block("-", host.host or tables.place(host), label, why, self._object(host))
+            losses = self.changes.deletion_losses.get(host.host, ())
+            lines = (*(f"loses: {loss}" for loss in losses), *self._object(host))
+            return Block("-", host.host or tables.place(host), label, why, lines)
         if change.action is Action.KEEP:
             return Block("!", host.host, details=tuple(_losses(change)))
 

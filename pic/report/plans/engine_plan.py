@@ -27,7 +27,8 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     listed = change_blocks.ChangeBlocks(review.changes).blocks()
     if not listed:
         return ""
-    shown = list(_first_of_each_kind(listed))
+    losing = {host for host, losses in review.changes.deletion_losses.items() if losses}
+    shown = list(_first_of_each_kind(listed, losing))
     if not details:
         shown = [replace(it, details=()) for it in shown]
     parts = [blocks.section(title, shown)]
@@ -43,11 +44,12 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     return "\n\n".join(parts)
 
 
-def _first_of_each_kind(listed: Sequence[Block]) -> Iterator[Block]:
+def _first_of_each_kind(listed: Sequence[Block], losing: set[str]) -> Iterator[Block]:
     """Yield a few blocks of each kind, so that many new hosts hide no lost login and no removal."""
     seen = Counter[tuple[str, bool, bool]]()
     for block in listed:
         kind = block.sign, block.routine, block.label == change_blocks.DNS
         seen[kind] += 1
-        if seen[kind] <= blocks.MANY:
+        # After the run, no command can show what a deletion has lost.
+        if seen[kind] <= blocks.MANY or (block.sign == "-" and block.name in losing):
             yield block

@@ -433,7 +433,13 @@ def _json_refusal(review: Review) -> Json | None:
 def _json_removal(live: LiveResource, changes: Changes) -> Json:
     """Return a host that is removed."""
     why = changes.removal_reasons.get(live.key)
-    return {"host": live.host or None, **place_json(live.key), **({"why": why} if why else {})}
+    losses = changes.deletion_losses.get(live.host)
+    return {
+        "host": live.host or None,
+        **place_json(live.key),
+        **({"why": why} if why else {}),
+        **({"loses": list(losses)} if losses else {}),
+    }
 
 
 def _json_removed_record(record: LiveRecord, changes: Changes) -> Json:

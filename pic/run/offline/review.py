@@ -210,9 +210,14 @@ def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:
         yield _NO_HOSTS
     # A port and an operator's object have nothing in the dashboard that pic would keep.
     replaced = (it.live for it in changes.rewritten if is_replaced(it.resource, it.live))
-    if any(it.is_observed and not it.port for it in (*changes.removed, *replaced)):
+    removed = (live for live in changes.removed if live.host not in changes.deletion_losses)
+    if any(it.is_observed and not it.port for it in (*removed, *replaced)):
         yield _MAY_HOLD_REMOVAL
     if changes.no_host_survives:
         yield _NOTHING_SURVIVES.format("hosts")
     elif changes.no_record_survives:
-        yield _NOTHING_SURVIVES.format("DNS records")
+        # A host that the files lack would let a single record go.
+        if settings.branch.capabilities.hosts and len(changes.records.removed) == 1:
+            yield _NOTHING_SURVIVES.format("hosts or DNS records")
+        else:
+            yield _NOTHING_SURVIVES.format("DNS records")

@@ -219,6 +219,10 @@ class PangolinApi(Target):
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))
+        if desired.removal_reasons or plan.held:
+            from pic.targets.pangolin_api import deletion_losses  # noqa: PLC0415 - few runs need it
+
+            plan = deletion_losses.add_losses(plan, request, desired)
         if plan.register is None:
             return plan
         memory = request.memory

@@ -1,0 +1,55 @@
+"""Names what is lost with a resource that pic deletes whatever the dashboard has added. No I/O.
+
+These are a host whose sources have `enabled: "false"`, and a port, which Pangolin cannot block.
+Other hosts with something to lose are closed, and their hold names the loss.
+"""
+
+from dataclasses import replace
+
+from pic.model.access import Access
+from pic.model.pass_through import HOST_HEADER
+from pic.model.plan import LiveResource, Plan
+from pic.model.published import Detail
+from pic.planning.desired import Desired
+from pic.planning.guard.subjects import HostSubjects
+from pic.planning.ownership import hand_made
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import PlanRequest
+from pic.targets.pangolin_api import forwarding
+
+_UNREAD = "any settings from Pangolin's dashboard that pic has not read"
+# `hand_made` names the headers, and a health check is named as a whole.
+_NAMED_ELSEWHERE = ("headers", "responseHeaders", HOST_HEADER.field, forwarding.CHECK_REQUEST)
+
+
+def add_losses(plan: Plan, request: PlanRequest, desired: Desired) -> Plan:
+    """Return a plan that names these losses, and that has the run read those resources in full."""
+    hosts = HostSubjects(request, Inventory(request.snapshot.live, request.memory), planned={})
+    losses = {}
+    for host in hosts.removed(staying=plan.hosts):
+        if host.live and (host.port or hosts.is_disabled_explicitly(host, desired)):
+            losses[host.id] = _list_losses(host.live, host.entry.access, request)
+    return replace(plan, deletion_losses=losses, at_stake=plan.at_stake.union(losses))
+
+
+def _list_losses(live: LiveResource, own: Access, request: PlanRequest) -> tuple[str, ...]:
+    """Return a phrase for each thing that pic has not set. `own` is what pic has set."""
+    published = request.snapshot.published
+    detail = published.detail(live.pangolin_id) if published else None
+    losses = [] if live.port else hand_made.in_words(live, request.memory)
+    # A private resource has none of these settings.
+    if detail and not live.policy.private:
+        losses += _list_settings(detail, own)
+    if detail is None or live.read_failure:
+        losses.append(_UNREAD)
+    return tuple(dict.fromkeys(losses))
+
+
+def _list_settings(detail: Detail, own: Access) -> list[str]:
+    """Return the settings from the dashboard that change how requests reach the backends."""
+    left_out = {*_NAMED_ELSEWHERE, *own.pass_through.by_field()}
+    settings = [words for field, words in detail.forwarding.items() if field not in left_out]
+    if not own.checked:
+        checked = (target for target in detail.targets if target.health)
+        settings += [f"the health check of {target.ip}:{target.port}" for target in checked]
+    return settings
