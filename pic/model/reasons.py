@@ -686,7 +686,7 @@ class Reason(StrEnum):
         "RegisterBegun",
         "The stack has no register yet. The register is pic's record of which namespace owns"
         " which host.",
-        lambda: f"Nothing. The next {wording.command('up')} writes it.",
+        lambda: f"Nothing. The next {wording.command('up').removeprefix('the ')} writes it.",
     )
     REGISTER_FULL = _warning(
         "RegisterFull",
