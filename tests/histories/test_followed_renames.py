@@ -6,6 +6,7 @@ from dev.pangolin_api import Visitor
 from tests.histories import dashboard, objects
 from tests.histories.luck import Luck
 from tests.histories.steps import Fail, Kill
+from tests.histories.watching import Watcher
 from tests.support.facts import mentions
 from tests.support.rebuilding import WAYS, digest, host, new_lab
 
@@ -261,3 +262,19 @@ def test_the_next_run_finishes_the_rename_of_a_closed_host(lab, fault):
     assert spoil_run(lab, fault)
     assert not is_public(lab, B)
     assert_followed(lab, number)
+
+
+@pytest.mark.slow
+def test_the_watcher_follows_a_rename_with_its_next_resync(lab):
+    number = deploy_with_password(lab)
+    site = lab.site
+    watcher = Watcher(site, "prod", lab.settings, lambda: site.up("prod", lab.settings, full=False))
+    rename_source(lab)
+    watcher.work("none")
+    assert read_door(lab, "a").blocked
+    rename_resource(lab)
+
+    watcher.work("whole")
+
+    assert (lab.ids[B], read_door(lab, "b").blocked) == (number, False)
+    assert not list(watcher.restless())
