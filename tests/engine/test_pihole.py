@@ -104,7 +104,9 @@ def _a_target_can_be_removed_once_no_ingress_wants_it(registry: Registry) -> Non
     stage = registry.stage
     stage.ingress("web", "docs", "bad")
 
-    digest = re.findall(r"--acknowledge ([0-9a-f]{12})", stage.pic("up").err)[-1]
+    held = stage.pic("up")
+    assert (held.code, registry.ours) == (8, registry.lines("bad", "shop"))
+    digest = re.findall(r"--acknowledge ([0-9a-f]{16})", held.out + held.err)[-1]
     emptied = stage.pic("up", "--acknowledge", digest)
     registry.targets("pangolin")
 

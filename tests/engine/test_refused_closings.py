@@ -9,7 +9,7 @@ BLOCK = {"pangolin.ingress.k8s.io/block-access": "true"}
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 
-def test_pic_and_plain_pulumi_close_hosts_while_the_last_record_may_not_go(registry):
+def test_pic_and_plain_pulumi_close_hosts_while_a_wrong_class_would_remove_all(registry):
     stage = registry.stage
     registry.targets("pangolin", "pihole")
     registry.register("web", "www")
@@ -18,6 +18,7 @@ def test_pic_and_plain_pulumi_close_hosts_while_the_last_record_may_not_go(regis
     assert stage.pic("up").code == 0
     records, www = registry.ours, stage.object("www")["spec"]
     stage.ingress("web", "www", "new", paths=["/other"])
+    stage.settings(ingressClasses=["typo"])
 
     stage.ingress("shop", "shop", annotations=BLOCK)
     refused = stage.pic("up")
@@ -37,7 +38,7 @@ def test_pic_and_plain_pulumi_close_hosts_while_the_last_record_may_not_go(regis
     (digest,) = re.findall(r"--acknowledge (\w+)", refused.report["error"])
     assert mentions(plain.stdout, f"PIC_ACKNOWLEDGE={digest}")
     assert stage.pic("up", "--acknowledge", digest).code == 0
-    assert (registry.ours, len(stage.objects())) == ([], 4)
+    assert (registry.ours, len(stage.objects())) == ([], 0)
 
 
 def test_a_component_closes_a_host_and_then_fails(plane, tools):
@@ -46,6 +47,7 @@ def test_a_component_closes_a_host_and_then_fails(plane, tools):
         project.write('web = ingress("web", "www")', expose)
         assert project.up().code == 0
         off = {"pihole.io/register": "false"}
+        expose = expose.replace("opts=", 'ingress_classes=["typo"], opts=')
         project.write(f'web = ingress("web", "www", "new", login=True, annotations={off})', expose)
 
         refused = project.up("--continue-on-error")

@@ -48,7 +48,8 @@ def test_a_refused_run_deploys_a_block_and_its_digest_drops_no_login(site, pihol
     pic(site, 0, "up")
 
     site.ingress("admin", {})
-    site.ingress("shop", {"block-access": "true"})
+    block = {"pangolin.ingress.k8s.io/block-access": "true"}
+    stage.ingress("shop", "shop", annotations=block, class_name="typo")
     stage.delete_ingress("nas")
     refusal = pic(site, RUN_REFUSED, "up")
 
@@ -58,7 +59,7 @@ def test_a_refused_run_deploys_a_block_and_its_digest_drops_no_login(site, pihol
     run = stage.pic("up", "--acknowledge", re.findall(r"--acknowledge (\w+)", refusal)[-1])
 
     catch_up(site)
-    gets(site, admin=LOGIN, shop=REFUSED)
+    gets(site, admin=LOGIN, shop=NO_ROUTE)
     assert (run.code, len(pihole.lines)) == (HELD, 0), run
 
 

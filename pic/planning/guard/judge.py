@@ -233,7 +233,9 @@ class _Guard:
         of_hosts = Verdicts(
             request, self._hosts, self._desired, approved_moves, self._edits.is_explicit
         )
-        of_records = Verdicts(request, self._records, self._desired, approved_moves)
+        of_records = Verdicts(
+            request, self._records, self._desired, approved_moves, hosts_survive=of_hosts.any_stays
+        )
         changes = of_hosts.changes + of_records.changes
         if self._shared_host_guard:
             # Behind a proxy, a change that exposes further routes needs an approval.

@@ -18,8 +18,10 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.notices import Verdict
+from pic.model.plan import LiveRecord, Plan, Record
 from pic.model.policy import OPEN, Part
 from pic.model.widening import widenings
+from pic.planning.changes import between
 from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
 from pic.planning.guard.removals import Removal
@@ -42,6 +44,7 @@ _AWAITED = (
     "nothing asks for it, but its source may still arrive, because the cluster was rebuilt or pic"
     " has lost its register"
 )
+_ALL_RECORDS = "the run would remove all DNS records"
 
 
 class Verdicts:
@@ -51,20 +54,24 @@ class Verdicts:
         removed: The subjects that pic would remove. A subject that its owner has given up is among
             them, unless its id is in the argument `approved_moves`.
         nothing_survives: Whether every live subject would be removed, and none of their sources
-            gets another. Such a run is refused.
+            gets another. Such a run is refused. For DNS records, it is false if the argument
+            `hosts_survive` is true, since the refusal would stop the changes of those hosts.
+        any_stays: Whether the stack has subjects before and after a run that is not refused.
         unapproved_widenings: The widenings that the limit lets through without an approval.
         auto_approved: The widenings that `pic:autoApprove` lets through. `is_explicit` says for
             which hosts it may.
         changes: The changes that need an approval.
     """
 
-    def __init__(
+    def __init__(  # noqa: PLR0913 - one argument is only for hosts, and one only for records
         self,
         request: PlanRequest,
         subjects: HostSubjects | RecordSubjects,
         desired: Desired,
         approved_moves: Collection[str] = (),
         is_explicit: Callable[[str], bool] = lambda _host: False,
+        *,
+        hosts_survive: bool = False,
     ) -> None:
         self._is_explicit = is_explicit
         self._request = request
@@ -77,7 +84,13 @@ class Verdicts:
         given_up = ids_of(it for it in self._moves if it.is_given_up)
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.removed(staying))
-        self.nothing_survives = self._removes_everything(staying)
+        self._hosts_survive = hosts_survive
+        self._removes_all = self._removes_everything(staying)
+        self.nothing_survives = self._removes_all
+        if self._removes_all and hosts_survive:
+            # Release 0.5.0 refused such a run. Its digest brings that refusal back, and lifts it.
+            self.nothing_survives = self._has_digest_of_refusal()
+        self.any_stays = bool(subjects.live_ids and staying) and not self.nothing_survives
         self.unapproved_widenings: list[GuardedChange] = []
         self.auto_approved: list[GuardedChange] = []
         max_retargeted = self._limits.retargeted(subjects.count)
@@ -110,6 +123,22 @@ class Verdicts:
         if subjects.any_source_stays(surviving):
             return False
         return not self._are_dropped_by_program()
+
+    def _has_digest_of_refusal(self) -> bool:
+        """Say whether the user has approved the removal of all DNS records as a whole run."""
+        request = self._request
+        if not request.settings.acknowledge:
+            return False
+        # The digest names the removed records, and those whose source may still arrive stay.
+        awaited = tuple(
+            Record(subject.live.host, subject.live.ip, owners=())
+            for subject in self.removed
+            if isinstance(subject.live, LiveRecord) and subject.is_awaited
+        )
+        plan = Plan(self._desired.resources, awaited, no_record_survives=True)
+        run = between(request.snapshot, plan, request.stack, request.memory)
+        given = request.settings.acknowledge.split(",")
+        return run.digest in given or run.earlier_digest in given
 
     def _are_dropped_by_program(self) -> bool:
         """Say whether a user's program has taken all removed hosts out of its `ingresses`.
@@ -298,6 +327,9 @@ class Verdicts:
         if change.is_given_up:
             waiting += f" before the reservation ends ({wording.setting('moveAfter')})"
         what = "the removal" if change.verdict is Verdict.REMOVED else "this edit"
+        if change.verdict is Verdict.REMOVED and self._hosts_survive:
+            # The mark of a DNS record does not say which of the two has held it.
+            limit += " or would have removed all records"
         return f"{what} was part of an earlier change that exceeded {limit}, and {waiting}"
 
     def _retargeted(self) -> Iterator[GuardedChange]:
@@ -318,7 +350,10 @@ class Verdicts:
                 yield _retarget_change(subject, addresses)
 
     def _held_removals(self) -> Iterator[GuardedChange]:
-        """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit."""
+        """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit.
+
+        If several DNS records go and none stays, they are held whatever the limit is.
+        """
         not_exempt = {}
         for subject in self.removed:
             # `_awaited_removals` holds those whose source may still arrive. The host of Pangolin's
@@ -335,7 +370,12 @@ class Verdicts:
                 yield removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_exempt(subject):
                 not_exempt[subject.id] = subject
-        if not_exempt:
+        if self._removes_all and len(not_exempt) > 1:
+            held = (
+                removal(Verdict.REMOVED, record, _ALL_RECORDS) for record in not_exempt.values()
+            )
+            yield from map(self._add_cause, held)
+        elif not_exempt:
             yield from self._removed_over_limit(not_exempt)
 
     def _removed_over_limit(self, to_remove: Mapping[str, Subject]) -> Iterator[GuardedChange]:
@@ -377,10 +417,15 @@ class Verdicts:
                 change = replace(change, passes_in_time=not is_over_alone)
             else:
                 continue
-            cause = self._desired.removal_reasons.get(subject.live.key) if subject.live else None
-            if cause:
-                change = replace(change, reason=f"{cause.text}, but {change.reason}")
-            yield change
+            yield self._add_cause(change)
+
+    def _add_cause(self, change: GuardedChange) -> GuardedChange:
+        """Return a held removal whose reason begins with what has become of its source."""
+        live = change.subject.live
+        cause = self._desired.removal_reasons.get(live.key) if live else None
+        if cause is None:
+            return change
+        return replace(change, reason=f"{cause.text}, but {change.reason}")
 
 
 def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:

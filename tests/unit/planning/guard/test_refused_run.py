@@ -28,10 +28,9 @@ def run(world, *, protects_only):
 
 
 @pytest.mark.parametrize(("asked", "field"), [("block_access", "blockAccess"), ("sso", "sso")])
-@pytest.mark.parametrize("class_name", ["pangolin", "typo"])
-def test_only_the_closing_is_planned_and_the_digest_stays(asked, field, class_name):
+def test_only_the_closing_is_planned_and_the_digest_stays(asked, field):
     edited = ingress(A, C, tunnel_name="edge", **{asked: "true"}), ingress(B, name="b")
-    world = replace(LIVE, ingresses=tuple(replace(it, class_name=class_name) for it in edited))
+    world = replace(LIVE, ingresses=tuple(replace(it, class_name="typo") for it in edited))
     refused = run(world, protects_only=False)[1]
 
     planned, changes = run(world, protects_only=True)
