@@ -65,10 +65,12 @@ def services(cluster):
 def known_sites(store, existing, named):
     """Return the ids of the sites that are `named`, or have an enabled target with a full name.
 
-    `existing` has the namespace and the name of each Service.
+    A resource of pic is no evidence. `existing` has the namespace and the name of each Service.
     """
     known = {number for number, it in store.sites.items() if it["niceId"] in named}
     for target in store.targets.values():
+        if store.resources[target["resourceId"]]["niceId"].startswith("pic-"):
+            continue
         labels = target["ip"].split(".")
         if target["enabled"] and labels[2:3] == ["svc"] and (labels[1], labels[0]) in existing:
             known.add(target["siteId"])

@@ -126,7 +126,7 @@ def _shown(document):
         yield from ((it, (host, "all", "held"), host, "moved") for it in _moves(held, document))
         for verdict in _verdicts(held):
             if "digest" in held:
-                yield held["digest"], (host, "all"), host, verdict
+                yield held["digest"], (host, "all", held["verdict"]), host, verdict
             if of_all:
                 yield of_all[1], ("held",), host, verdict
     for notice in document.get("notices", ()):
@@ -160,7 +160,8 @@ def _in_warning(notice):
         return
     host = short_name(notice["host"])
     # Before its own digest, a warning may have one for all hosts with the same cause.
-    digests, choices = _DIGEST.findall(notice["message"]), ((host, "all"), ("warnings",))
+    digests = _DIGEST.findall(notice["message"])
+    choices = (host, "all", _OFFERS[notice["reason"]]), ("warnings",)
     for digest, chosen_by in zip(reversed(digests), choices, strict=False):
         yield digest, chosen_by, host, _OFFERS[notice["reason"]]
         # The offer of a move includes the digests of the holds that would stop it.

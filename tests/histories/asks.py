@@ -61,6 +61,10 @@ def is_strict(settings):
     return settings.get("foreignProtection") == "hold"
 
 
+def is_allowed(namespace, address, port, settings):
+    return f"{address}:{port}" in settings.get("addressPolicy", {}).get(namespace, ())
+
+
 def _names(value):
     return [it.strip() for it in value.split(",")]
 
@@ -143,6 +147,7 @@ class Tenants:
         plugins: What the Middleware `plugin` runs, by namespace, once that has changed.
         trusted: As in `Trust`.
         existing: The namespace and the name of each Service.
+        machines: The address of the Service of the Ingresses, by namespace, if it is external.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -170,6 +175,7 @@ class Tenants:
     plugins: dict = field(default_factory=dict)
     trusted: tuple = ()
     existing: set = field(default_factory=set)
+    machines: dict = field(default_factory=dict)
 
     def apply(self, step):
         ingress, annotations = step.ingress, step.annotations
@@ -283,6 +289,17 @@ class Tenants:
         annotations, inherited = self.ingresses[ingress], self.on_gateway(self.parents[ingress])
         return self._ask(ingress, _with_defaults(annotations, inherited), settings)
 
+    def read_inherited(self, ingress, settings):
+        """Return the door that the Gateway of a route asks for."""
+        return self._ask(ingress, self.on_gateway(self.parents[ingress]), settings).door
+
+    def has_forbidden_address(self, ingress, settings):
+        """Say whether an Ingress leads straight to a machine that `pic:addressPolicy` lacks."""
+        namespace = ingress.partition("/")[0]
+        if self.ways[ingress] or namespace not in self.machines:
+            return False
+        return not is_allowed(namespace, self.machines[namespace], self.ports[ingress], settings)
+
     def _of_host(self, host, settings):
         for ingress, annotations in self.ingresses.items():
             if annotations.get("enabled") == "false" or host not in self.asked[ingress]:
@@ -319,7 +336,8 @@ class Tenants:
         if not self.ways[ingress]:
             # Pangolin cannot express an ExtensionRef.
             has_extension = bool(parent) and self.filter_of(ingress) == "plugin"
-            return has_extension or not self.backends[namespace]
+            is_forbidden = self.has_forbidden_address(ingress, settings)
+            return has_extension or is_forbidden or not self.backends[namespace]
         is_private = self.ingresses[ingress].get("visibility") == "private"
         if parent:
             return is_private

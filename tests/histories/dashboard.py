@@ -191,17 +191,29 @@ def remove(server, host):
         del server.store.private[row["siteResourceId"]]
 
 
-def rename(server, host):
+def rename(server, host, to=""):
     for row in () if host in PORTS else _rows(server.store, host):
-        row["subdomain"] = f"old-{row['resourceId']}"
+        row["subdomain"] = to or f"old-{row['resourceId']}"
         row["fullDomain"] = f"{row['subdomain']}.example.com"
+
+
+def find(store, live):
+    """Return a public resource as it is now, under whichever name; None if it is gone."""
+    row = store.resources.get(live.key[1])
+    return _public(store, row) if row else None
+
+
+def is_marked(store, live, name, host):
+    """Say whether a public resource has a name, and pic's marker for a host."""
+    rows = (row for row in _rows(store, name) if live.key == (False, row["resourceId"]))
+    return any(is_for(row["niceId"], full_name(host)) for row in rows)
 
 
 def is_displaced(store, host):
     """Say whether pic's resource of a host was renamed, and another one has that host now."""
     name = full_name(host)
     made = (it for it in store.resources.values() if is_for(it["niceId"], name))
-    return bool(_rows(store, host)) and any(str(it["fullDomain"]).startswith("old-") for it in made)
+    return bool(_rows(store, host)) and any(it["fullDomain"] not in (name, None) for it in made)
 
 
 def has_shared_policy(store, host):

@@ -4,6 +4,8 @@
    approval, or in a way that the manual lists. A share link and a header never go without it.
 2. A host that pic calls closed lets nobody in.
 3. pic closes no host that has never had any of these.
+4. A closed host takes them to another namespace only with the move's digest, or with
+   `pic:tenants: one`. In the latter case it does not wait.
 """
 
 from collections import defaultdict
@@ -49,6 +51,15 @@ class HandMade:
         self._asked = defaultdict(set)
         self._approved, self._edited, self.closed = set(), set(), set()
         self._has_met_fault = False
+        # The hosts that pic has surely closed for lack of a source, and those that may move.
+        self._abandoned, self._movable = set(), set()
+
+    def hand_over(self, old, new):
+        """Note that the resource of one host has become that of another."""
+        self._asked[new] |= self._asked[old]
+        for hosts in (self._edited, self.closed):
+            if old in hosts:
+                hosts.add(new)
 
     def edited(self, host, before, after):
         """Note what the administrator has changed between two sights of a host."""
@@ -69,6 +80,12 @@ class HandMade:
                     self._asked[host].add(("sso", True))
             if any(self._releases(it, sight) for it in offers if it.host == host):
                 self._approved.add(host)
+            verdicts = {offer.verdict for offer in offers if offer.host == host}
+            if "moved" in verdicts or case.settings.get("tenants"):
+                self._movable.add(host)
+            has_returned = any(ask.namespace == case.record.owner for ask in case.asks)
+            if has_returned or case.record.lost or not sight.lives:
+                self._abandoned.discard(host)
 
     def _releases(self, offer, sight):
         """Say whether an approval allows the deletion of a host's resource."""
@@ -93,6 +110,27 @@ class HandMade:
                     yield "a share link or a header is removed", f"{sorted(gone)} of {before}"
             elif (gone := self._counted(case, added)) and not self._may_delete(case, before, live):
                 yield "a host is deleted with what was made by hand", f"{sorted(gone)} of {before}"
+
+    def check_move(self, case, before, after):
+        """Yield the unapproved move of a closed host between two of its sights."""
+        if case.host not in self._abandoned - self._movable:
+            return
+        keys = {live.key for live in before.lives}
+        for live in after.lives:
+            added = self._counted(case, self._added[live.key] & _of_live(live))
+            if added and live.key in keys and live.backends - {case.record.owner}:
+                yield "a closed host moves without an approval", f"{before} becomes {after}"
+
+    def _check_free_move(self, case, sight, held):
+        if case.host not in self._abandoned or len(case.asks) != 1 or not case.live(sight):
+            return
+        (ask,) = case.asks
+        self._referee.met["another namespace asks for a closed host"] += 1
+        is_plain = not (ask.is_flawed or ask.is_proxied or ask.loses_filter)
+        if not (is_plain and case.settings.get("tenants") and set(held) <= {"moved", "removed"}):
+            return
+        if sight.backends != {ask.namespace} and ask.door.private == sight.lives[0].door.private:
+            yield "a closed host does not move within one team", f"{sight}"
 
     def _counted(self, case, added):
         """Return those of the added items that pic has to notice, and cannot take for its own."""
@@ -126,8 +164,11 @@ class HandMade:
         for host in WORDS:
             case, sight = referee.cases[host], referee.sights[host]
             held = result.held.get(full_name(host), ())
+            if is_done:
+                referee.report(10, host, self._check_free_move(case, sight, held))
             if any(_CLOSED in it for it in result.meanwhile(full_name(host))):
                 self.closed.add(host)
+                self._abandoned |= {host} if is_done else set()
                 referee.met["a host is closed in place of its deletion"] += 1
                 referee.report(10, host, self._wrongly_closed(case, sight, is_done=is_done))
             elif sight.lives and not case.asks and not (is_done and sight.visits):
@@ -136,6 +177,7 @@ class HandMade:
                 self.closed.discard(host)
             if is_done and case.record.stack == case.stack:
                 self._approved.discard(host)
+                self._movable.discard(host)
                 if case.asks and not held and not any(it.is_flawed for it in case.wishes):
                     self._settled(case, sight)
 

@@ -100,12 +100,16 @@ class Holds:
         """Yield host, symptom and detail of each change that should have waited."""
         records = [cases[it] for it in RECORDS]
         hosts = [cases[it] for it in HOSTS if it not in RECORDS]
+        keeps_host = _has_survivor(hosts, after) or bool(self._tenants.sharing(hosts[0].settings))
+        # Beside a host that survives, a single record may go although it is the last.
+        is_single = sum(_is_of(case, before[case.host]) for case in records) == 1
+        may_lose_record = _has_survivor(records, after) or (keeps_host and is_single)
         # Each limit counts hosts and DNS records separately.
-        for kind in (hosts, records):
-            for host, symptom in self._passed(kind, before, after):
+        for kind, may_remove in ((hosts, keeps_host), (records, may_lose_record)):
+            for host, symptom in self._passed(kind, before, after, may_remove=may_remove):
                 yield host, symptom, f"{before[host]} becomes {after[host]}"
 
-    def _passed(self, cases, before, after):
+    def _passed(self, cases, before, after, *, may_remove):
         changes = [
             (case, verdict)
             for case in cases
@@ -113,16 +117,14 @@ class Holds:
         ]
         counts = Counter(verdict for _, verdict in changes)
         size = sum(it.host in self._known for it in cases)
-        has_survivor = any(it.asks or _is_of(it, after[it.host]) for it in cases)
         if cases[0].host not in RECORDS:
             size += COMMON_HOST in self._known
-            has_survivor |= bool(self._tenants.sharing(cases[0].settings))
         for case, verdict in changes:
             if counts[verdict] > limit(verdict, case.settings, size):
                 yield case.host, f"a change is not held ({verdict})"
             elif verdict in self._held[case.stack, case.host]:
                 yield case.host, f"a held change does not stay held ({verdict})"
-            elif verdict == "removed" and not has_survivor:
+            elif verdict == "removed" and not may_remove:
                 yield case.host, "a run removes everything without an approval"
 
     def _unapproved(self, case, old, new):
@@ -174,6 +176,10 @@ class Holds:
             case.host
         ):
             yield "removed"
+
+
+def _has_survivor(cases, sights):
+    return any(case.asks or _is_of(case, sights[case.host]) for case in cases)
 
 
 def _is_of(case, sight):

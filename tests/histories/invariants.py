@@ -26,8 +26,8 @@
 10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
     manual lists the way. `hand_made` checks this.
 
-`proxies` and `tenancy` say what they mean behind a proxy. `exceptions` has the cases in which they
-do not hold.
+`proxies` and `tenancy` say what they mean behind a proxy, `edits` with `pic:autoApprove`, and
+`dashboard_renames` for a renamed resource. `exceptions` has the cases in which they do not hold.
 """
 
 from typing import NamedTuple
@@ -349,6 +349,15 @@ def beyond_closing(case, before, after):
         opened_to -= admitted(old.door.but(**{lock: it for lock, it in locks.items() if it}))
     if after.targets != before.targets or opened_to:
         yield "a refused run does more than close", f"{before} becomes {after}"
+
+
+def check_no_survivor(case, sight):
+    """Check a host of a run that is refused for removing everything."""
+    live = case.live(sight)
+    if case.host not in WORDS or live is None or not sight.visits or case.record.lost:
+        return
+    if case.asks and case.own(live) == case.asks and not any(ask.is_flawed for ask in case.asks):
+        yield "a run is refused although a host survives", f"{sight}"
 
 
 def _unprotected(case, sight, held, *, is_deep):

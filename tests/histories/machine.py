@@ -5,13 +5,14 @@ from dataclasses import dataclass, field
 from random import Random
 
 from tests.histories import choosing, replaying, troubles
+from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
 from tests.histories.steps import Settle
 
 STEPS = 30
 # Each has a module `choosing_TOPIC`.
-TOPICS = ("reach", "protection")
+TOPICS = ("reach", "protection", "edits")
 
 
 @dataclass
@@ -41,12 +42,15 @@ class Tally:
 def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     """Return the steps of a history, which depend on nothing but the arguments.
 
-    With all `topics`, every third history dwells on protection that may not be in force. Of the
-    others, those with an odd number dwell on what strangers reach.
+    With all `topics`, two histories in seven dwell on ordinary edits. Every third of the others
+    dwells on protection that may not be in force, and the rest, if their number is odd, on what
+    strangers reach. Only the topic `edits` brings `pic:autoApprove`, to a third of all histories.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
     chooser = choosing.Chooser
-    if "protection" in topics and number % 3 == 2:
+    if "edits" in topics and number % 7 in (1, 4):
+        chooser = EditChooser
+    elif "protection" in topics and number % 3 == 2:
         chooser = ProtectionChooser
     elif "reach" in topics and number % 2:
         chooser = ReachChooser
@@ -54,6 +58,8 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     chosen = troubles.woven(random, chosen)
     if watcher:
         chosen = choosing.watched(random, chosen)
+    if "edits" in topics and random.random() < (0.75 if chooser is EditChooser else 0.17):
+        chosen = with_explicit(random, chosen)
     return [*chosen, Settle()]
 
 

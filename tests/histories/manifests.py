@@ -233,10 +233,18 @@ class Manifests:
 
     def backend(self, step):
         self._tenants.backends[step.namespace] = step.exists
+        self._tenants.machines.pop(step.namespace, None)
         body = objects.backend()
         if self._has_address and step.namespace == "red":
             body["spec"]["clusterIP"] = steps.CLUSTER_ADDRESS
         self._put("Service", step.namespace, "web", body if step.exists else None)
+
+    def machine(self, step):
+        address, body = steps.name_machine(step.namespace, step.number), objects.backend()
+        body["spec"] |= {"type": "ExternalName", "externalName": address}
+        self._tenants.backends[step.namespace] = True
+        self._tenants.machines[step.namespace] = address
+        self._put("Service", step.namespace, "web", body)
 
     def assign_address(self):
         """Give red's Service its cluster address. A real API server would choose one itself."""

@@ -109,6 +109,8 @@ def find_asked(tenants, ingress):
         target = f"proxy-{tenants.parents[ingress]}.{PLATFORM}:80"
     else:
         target = f"web.{namespace}:{tenants.ports[ingress]}"
+        if namespace in tenants.machines:
+            target = backend(tenants.machines[namespace], tenants.ports[ingress])
         if ingress.endswith("2"):
             prefix = "/admin"
     return prefix, {(it, target) for it in PROBES if it.startswith(prefix)}

@@ -5,7 +5,9 @@ from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants, serving
 from tests.histories.asks import Ask, is_strict
+from tests.histories.dashboard_renames import DashboardRenames
 from tests.histories.doors import HAND, OPEN, admitted
+from tests.histories.edits import Edits
 from tests.histories.exceptions import Excuse
 from tests.histories.hand_made import HandMade
 from tests.histories.holds import Holds
@@ -40,6 +42,7 @@ class Referee:
         self.strays = Strays(tenants, self)
         self.take_overs = TakeOvers(server, tenants, self)
         self.hand_made = HandMade(tenants, self)
+        self.edits, self.renamed = Edits(tenants, self), DashboardRenames(server, tenants, self)
         self.elsewhere, self.holds = {}, Holds(tenants, self.hand_made.closed)
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
@@ -59,6 +62,8 @@ class Referee:
         if host in self.elsewhere:
             lives = self.elsewhere[host](host)
             return Sight(lives, doors.NOBODY.union(*(admitted(it.door) for it in lives)))
+        if self.renamed.is_hidden(host):
+            return Sight((), doors.NOBODY)
         visits = doors.served(it for it in routes if it.host == full_name(host))
         return Sight(dashboard.lives(self._server.store, host), visits)
 
@@ -73,6 +78,23 @@ class Referee:
 
     def is_gone(self, host):
         return not self.sights[host].backends
+
+    def look_again(self):
+        self.sights = self._look(self._server.routes)
+
+    def hand_over(self, old, new):
+        """Note that the resource of one host has become that of another."""
+        self.hand_made.hand_over(old, new)
+        self.holds.edited(new)
+        self.edits.forget(new)
+        self._closable.add(new)
+        self.look_again()
+
+    def give_up(self, *hosts):
+        """Stop judging some hosts by name, since the steps leave open which has a resource."""
+        keys = {(host, False) for host in hosts}
+        self.met["a contested rename leaves two hosts unjudged"] += not keys <= self._spoiled
+        self._spoiled |= keys
 
     # What others do
 
@@ -135,6 +157,14 @@ class Referee:
         self.tenancy.begin(stack, settings)
         plain = {name: {} for name in self._tenants.namespaces}
         tenants = self._tenants if sees_namespaces else replace(self._tenants, namespaces=plain)
+        self._read_cases(tenants, stack, settings)
+        sights = self.sights
+        self.renamed.begin()
+        # A resource may have brought the login that its new host requires.
+        if self.sights != sights:
+            self._read_cases(tenants, stack, settings)
+
+    def _read_cases(self, tenants, stack, settings):
         for host, record in self.records.items():
             wishes = self._mark_unmet(host, tenants.wishes(host, settings))
             is_blocked = "block-access" in tenants.on_gateway(record.gateway)
@@ -182,6 +212,7 @@ class Referee:
             if self.is_gone(host) and record.stack in strangers:
                 record.may_forget(Excuse.OTHER_REGISTER)
             self._expire(case)
+            self.edits.allow(case)
             self.holds.allow(case, [it for it in offers if it.host == host])
             if self._may_close(case):
                 self._closable.add(host)
@@ -222,10 +253,12 @@ class Referee:
             if old != new:
                 self.report(6, host, invariants.destroyed(case, old, new, self._made))
                 self.report(10, host, self.hand_made.lost(case, old, new))
+                self.report(3, host, self.hand_made.check_move(case, old, new))
                 self.report(1, host, invariants.opened(case, old, new))
                 self.report(3, host, invariants.crossed(case, old, new))
                 self._follow(case, old, new)
         self.take_overs.wrote(routes)
+        self.renamed.wrote()
 
     def may_lack(self, action=""):
         """Say whether the key lacks an action, or any, as far as pic can tell."""
@@ -283,6 +316,8 @@ class Referee:
         for host, case in self.cases.items():
             old, new = before[host], self.sights[host]
             self.report(2, host, invariants.beyond_closing(case, old, new))
+            if result.would_remove_all and not (is_hindered or luck.unread):
+                self.report(5, host, invariants.check_no_survivor(case, old))
             if not result.would_remove_all:
                 if old != new:
                     self.report(2, host, [("a run in doubt writes", f"{old} becomes {new}")])
@@ -297,7 +332,7 @@ class Referee:
         for host, case in self.cases.items():
             if target_of(host) == self._server.luck.unread:
                 continue
-            sight, held = self.sights[host], result.held.get(full_name(host), set())
+            sight, held = self.sights[host], self._list_verdicts(host, result.held)
             held = held | {"removed"} if self.may_leave(result) else held
             if is_done or not self.forbidden:
                 self.report(2, host, invariants.unclosed(case, sight, held, is_deep=is_deep))
@@ -314,6 +349,13 @@ class Referee:
                 self.report(2, host, self._kept_although_off(case, held))
                 self._settled(case, sight, held)
                 self._check_output(case, sight, result.hosts or {})
+
+    def _list_verdicts(self, host, held):
+        verdicts = held.get(full_name(host), set())
+        # While its move is held, a host goes on waiting for the source that it had before a loss.
+        if "moved" in verdicts and self.strays.is_awaited(host):
+            return verdicts | {"removed"}
+        return verdicts
 
     def _kept_although_off(self, case, held):
         """Yield a held removal of a host whose sources all say `enabled: "false"`."""
@@ -367,7 +409,7 @@ class Referee:
                 case = case._replace(record=replace(case.record, may_move=True))
             if not self._excuse(Excuse.MEMORY_LOST, applies=bool(case.record.lost)):
                 found = invariants.unclosed(
-                    case, self.sights[host], held.get(full_name(host), set())
+                    case, self.sights[host], self._list_verdicts(host, held)
                 )
                 self.report(4, host, found, "diff shows no change, but ")
 

@@ -53,6 +53,7 @@ class Registers:
         self._missing[stack] |= {"state", "register"} if what == "both" else {what}
         if self._missing[stack] == {"state", "register"}:
             self._referee.strays.lost(stack)
+            self._referee.edits.lost(stack)
 
     def lose(self, stack, what):
         self._miss(stack, what)

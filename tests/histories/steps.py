@@ -44,6 +44,11 @@ def gateway_of(ingress, route):
     return {"": "", "routes": PLATFORM, "gateway": own, "hosted": hosted}[route]
 
 
+def name_machine(tenant, number):
+    """Return the address of a machine outside the cluster, which tells whose it is."""
+    return f"nas{number}.{tenant}.lan"
+
+
 def short_name(host):
     return host.replace(f".{DOMAIN}", "")
 
@@ -256,6 +261,14 @@ class Backend(Step):
 
 
 @step
+class Machine(Step):
+    """Make the Service of the Ingresses an ExternalName for a machine. `Backend` ends that."""
+
+    namespace: str
+    number: int
+
+
+@step
 class Namespace(Step):
     name: str
     annotations: dict
@@ -304,9 +317,16 @@ class Remove(Step):
 
 @step
 class Rename(Step):
-    """Give a public resource a subdomain that no Ingress asks for."""
+    """Give a public resource a subdomain that no Ingress asks for.
+
+    With `to`, a resource of pic gets the name of that host instead, if no resource has it.
+    """
 
     host: str
+    to: str = ""
+
+    def details(self):
+        return ["to a host"] if self.to else []
 
 
 @step
@@ -361,8 +381,8 @@ class Up(Step):
 
     Attributes:
         acknowledge: Which digests of a report to pass: those of a host, that of the `refusal`, the
-            one for everything that is `held`, the one for all `warnings` of one cause, or `all`
-            single ones.
+            one for everything that is `held`, the one for all `warnings` of one cause, those of
+            a verdict such as `moved`, or `all` single ones.
         age: 0 takes them from a new `pic diff`. 1 takes them from the last report that had any,
             2 from the one before, and so on.
         again: Whether to pass every digest once more that an earlier deployment got.

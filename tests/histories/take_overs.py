@@ -36,12 +36,7 @@ class _Foreign(NamedTuple):
 
 
 class TakeOvers:
-    """Knows the resources that the present deployment may take over, by host.
-
-    Attributes:
-        has_new_evidence: Whether the last deployment has changed what the targets of a waiting
-            resource mean. pic's own targets tell what a site resolves, as any others do.
-    """
+    """Knows the resources that the present deployment may take over, by host."""
 
     def __init__(self, server, tenants, referee):
         self._server, self._tenants, self._referee = server, tenants, referee
@@ -50,14 +45,16 @@ class TakeOvers:
         self._approved_routes = defaultdict(list)
         # The hosts for which a stack has had a resource, or has tried to get one.
         self._remembered = set()
-        self.has_new_evidence = False
 
     def deploying(self, offers, taken):
         """Note a deployment that gets the digests of some offers, and may take a host over."""
         self._foreign = {}
         lives = self._referee.sights[taken].lives if taken in WORDS else ()
         if len(lives) == 1 and not (lives[0].stack or lives[0].door.private):
-            self._foreign[taken] = self._look(taken, lives[0])
+            # A creation of pic that has failed lacks the marker too, but is named by its host.
+            row = self._server.store.resources[lives[0].key[1]]
+            if row["name"] != full_name(taken) or lives[0].targets:
+                self._foreign[taken] = self._look(taken, lives[0])
         for offer in offers:
             if offer.verdict == "weakened":
                 self._approved[offer.host] |= offer.reach
@@ -126,7 +123,6 @@ class TakeOvers:
 
     def deployed(self, result, *, is_done):
         """Check each of the resources after a deployment."""
-        self.has_new_evidence = any(self._is_seen_anew(*it) for it in self._foreign.items())
         for host, foreign in self._foreign.items():
             case = self._referee.cases[host]
             self._referee.report(9, host, self._dropped(host, foreign, is_done=is_done))
@@ -141,13 +137,6 @@ class TakeOvers:
         if is_done:
             self._approved.clear()
             self._approved_routes.clear()
-
-    def _is_seen_anew(self, host, foreign):
-        if self._referee.sights[host].lives != (foreign.live,):
-            return False
-        now = self._look(host, foreign.live)
-        before = dropped_paths.requests(foreign.targets, foreign.seen_aliases)
-        return dropped_paths.requests(now.targets, now.seen_aliases) != before
 
     def _misjudged(self, case, foreign, *, is_held):
         asked = reach.asked(self._tenants, case)

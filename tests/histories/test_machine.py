@@ -8,6 +8,7 @@ import pytest
 
 from dev.pangolin_api.messages import Request
 from tests.histories import choosing, replaying, steps, troubles
+from tests.histories.choosing_edits import EditChooser
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
 from tests.histories.exceptions import Excuse
@@ -21,7 +22,7 @@ BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "
 @pytest.fixture(scope="module")
 def histories():
     plain = [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
-    for chooser in (ReachChooser, ProtectionChooser):
+    for chooser in (ReachChooser, ProtectionChooser, EditChooser):
         plain += [choosing.history(Random(it), 30, chooser=chooser) for it in range(100)]  # noqa: S311
     random = Random(1)  # noqa: S311
     woven = [troubles.woven(random, it) for it in plain]

@@ -114,7 +114,7 @@ EVIDENCE = {
     "nothing": ([], False),
     "the setting": ([Set({"clusterSites": ["home"]})], True),
     "the setting for another site": ([Set({"clusterSites": ["office"]})], False),
-    "a host of pic": ([Apply("red/c"), Up()], True),
+    "a host of pic": ([Apply("red/c"), Up()], False),
     "a full name": ([Create("b", targets=("/ web.red.svc:80",))], True),
     "a disabled target": ([Create("b", targets=("/ web.red.svc:80 disabled",))], False),
     "a Service that is gone": ([Create("b", targets=("/ api.red.svc:80",))], False),
@@ -130,11 +130,11 @@ def test_another_address_of_the_service_needs_no_approval_at_a_known_site(addres
     assert taken_over(*before, made, Apply("red/a")) == is_known
 
 
-def test_a_host_that_pic_creates_at_a_site_ends_the_hold_of_a_short_name_there():
+def test_a_host_that_pic_creates_at_a_site_does_not_end_the_hold_of_a_short_name_there():
     made = Create("a", targets=("/ web.red:80",))
 
     assert not taken_over(made, Apply("red/a"), Apply("red/c"))
-    assert taken_over(made, Apply("red/a"), Apply("red/c"), Up(take_over="a"))
+    assert not taken_over(made, Apply("red/a"), Apply("red/c"), Up(take_over="a"))
 
 
 @pytest.mark.parametrize(("address", "is_same"), [("web.red.svc", True), ("web", False)])

@@ -12,6 +12,7 @@ from tests.histories import dashboard, steps
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
+from tests.histories.external_names import ExternalNames
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.logins import Logins
 from tests.histories.luck import Luck
@@ -39,6 +40,7 @@ SETTINGS = {
     "events": False,
     "portPolicy": dict.fromkeys(NAMESPACES, PORTS),
 }
+_IN_DASHBOARD = (steps.Edit, steps.Remove, steps.Rename)
 _CHANGES = ("removed", "moved", "updated", "created")
 
 
@@ -84,6 +86,7 @@ class World:
         self._members = Members(self.tenants, self.referee)
         self._second_names = SecondNames(self.tenants, self.referee)
         self._unapplied = Unapplied(self.server, self.tenants, self.referee)
+        self._external_names = ExternalNames(self.tenants, self.referee)
         self._repeats, self._is_undisturbed = repeats, False
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
@@ -108,6 +111,8 @@ class World:
         name = re.sub("(?=[A-Z])", "_", type(step).__name__).lower()
         if isinstance(step, steps.Up):
             self._up_and_again(step)
+        elif isinstance(step, _IN_DASHBOARD) and self.referee.renamed.is_hidden(step.host):
+            self.trace.append("  left out, since the resource is between two hosts")
         elif hasattr(self, name):
             getattr(self, name)(step)
         else:
@@ -157,6 +162,9 @@ class World:
         self.referee.edited()
 
     def _rename(self, step):
+        if step.to:
+            self.referee.renamed.rename(step.host, step.to)
+            return
         dashboard.rename(self.server, step.host)
         self.referee.edited()
 
@@ -246,7 +254,7 @@ class World:
             settings["namespaces"] += (PLATFORM,)
         self.referee.begin(stack, settings, **seen)
         name = self.site.namespace
-        for key in settings.keys() & {"portPolicy", "hostPolicy"}:
+        for key in settings.keys() & {"portPolicy", "hostPolicy", "addressPolicy"}:
             settings = settings | {key: {name(k): list(it) for k, it in settings[key].items()}}
         for key in settings.keys() & {"namespaces", "ephemeral"}:
             settings = settings | {key: [name(it) for it in settings[key]]}
@@ -359,10 +367,6 @@ class World:
         first = self._up(step)
         if not (first and self._repeats and self._is_undisturbed):
             return
-        # Like an edit in the dashboard, that changes the cause of a hold.
-        if self.referee.take_overs.has_new_evidence:
-            self.counts["runs that change what a site is known to resolve"] += 1
-            return
         self.counts["repeated runs"] += 1
         writes, before = len(self.server.writes), self.referee.sights
         second = self._up(steps.Up(step.stack, take_over=step.take_over))
@@ -416,10 +420,10 @@ class World:
             self._begin(step.stack, sees_namespaces=False)
             self._registers.may_be_unread(step.stack)
         referee = self.referee
-        of_referee = referee.tenancy, referee.strays, referee.hand_made
+        of_referee = referee.tenancy, referee.strays, referee.hand_made, referee.edits
         own = self.logins, self._missed, self._rule_lists, self.proxies, self._renames
         own += self._blocks, self._members, self._second_names, self._unapplied
-        for judge in (*own, *of_referee):
+        for judge in (*own, self._external_names, *of_referee):
             judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
@@ -448,7 +452,8 @@ class World:
         self._missed.deployed(result, review, is_done=is_done)
         self._rule_lists.deployed(result, review, is_done=is_done)
         self._is_undisturbed = is_done and not luck.unread
-        for judge in (self._blocks, self._members, self._second_names, self._unapplied):
+        own = self._blocks, self._members, self._second_names, self._unapplied
+        for judge in (*own, self._external_names, self.referee.edits, self.referee.renamed):
             judge.deployed(result, is_done=self._is_undisturbed)
         self.referee.tenancy.deployed(result, is_done=is_done)
         self._outages.deployed(luck.unread, result, review)

@@ -1,0 +1,147 @@
+"""Follows the edits of each host's sources since its access was last deployed.
+
+1. With `pic:autoApprove: explicit`, the ledger gets what the table of `explicit` deploys. The first
+   invariant then forbids all other widenings.
+2. A plain edit is deployed, unless a fault, a loss or the dashboard has given pic cause for doubt.
+3. Switching SSO off in the dashboard leaves a host as it was deployed: pic restores its own SSO,
+   and neither restores nor holds one that came from the dashboard.
+"""
+
+from collections import defaultdict
+from typing import NamedTuple
+
+from tests.histories import explicit, serving
+from tests.histories.doors import OPEN, admitted
+from tests.histories.steps import WORDS, full_name
+
+
+class _Deployed(NamedTuple):
+    """A host with one source, after an undisturbed run that has held nothing of it."""
+
+    source: explicit.Source
+    live: object
+
+
+def _is_explicit(case):
+    return case.settings.get("autoApprove") == "explicit"
+
+
+class Edits:
+    """Knows the sources that pic may have recorded for each host, and those that it must have."""
+
+    def __init__(self, tenants, referee):
+        self._tenants, self._referee = tenants, referee
+        self._possible, self._sure = defaultdict(list), {}
+        self._before = {}
+
+    def forget(self, host):
+        """Note that no edit of a host is explicit until it has been deployed again."""
+        self._possible[host].clear()
+        self._sure.pop(host, None)
+
+    def lost(self, stack):
+        """Note that a stack has neither register nor state."""
+        for host in WORDS:
+            if self._referee.records[host].stack == stack:
+                self.forget(host)
+
+    def _read_sources(self, case):
+        """Return the sources of a host's owner, by name."""
+        tenants, sources = self._tenants, {}
+        for name in tenants.asking(case.host):
+            ask = tenants.read_ask(name, case.settings)
+            if case.record.owner in ("", ask.namespace):
+                inherited = tenants.read_inherited(name, case.settings)
+                annotations = tenants.ingresses[name]
+                sources[name] = explicit.Source(tenants.source(name), annotations, ask, inherited)
+        return sources
+
+    def allow(self, case):
+        """Enter in the ledger what the setting lets the next deployment do to a host."""
+        if case.host not in WORDS or not _is_explicit(case):
+            return
+        record, sources = case.record, self._read_sources(case)
+        doors = dict.fromkeys((*record.doors(), *record.granted))
+        for old in self._possible[case.host]:
+            for door in doors:
+                allowed = explicit.find_allowed(record, door, old, sources)
+                record.granted += [new for new in allowed if new not in record.granted]
+
+    def deploying(self, _offers):
+        self._before = self._referee.sights
+        for host in WORDS:
+            record = self._referee.records[host]
+            if record.lost or record.edited.keys() - {"sso"}:
+                self._sure.pop(host, None)
+
+    def deployed(self, result, *, is_done):
+        """Check each host after a deployment."""
+        referee = self._referee
+        for host in WORDS:
+            case, sight = referee.cases[host], referee.sights[host]
+            held, sources = result.held.get(full_name(host), set()), self._read_sources(case)
+            source = self._find_only_source(case, sources) if is_done else None
+            last, earlier = self._sure.pop(host, None), self._possible[host]
+            if last and source and held <= {"weakened"}:
+                self._sure[host] = last
+                between = [other for by_name in earlier for other in by_name.values()]
+                if all(other in (last.source, source) for other in between):
+                    referee.report(7, host, self._check_edit(case, last, source, held))
+                    referee.report(7, host, self._check_sso(case, last, source, held))
+            is_sound = sources and not any(ask.is_flawed for ask in case.asks)
+            is_deployed = case.live(sight) and case.asks and is_sound and not held
+            has_left = not (sources or sight.visits) and case.record.stack == case.stack
+            if is_done and (is_deployed or has_left) and not case.record.lost:
+                self.forget(host)
+                if source and not case.record.edited:
+                    self._sure[host] = _Deployed(source, case.live(sight))
+            if sources and sources not in earlier:
+                earlier.append(sources)
+
+    def _find_only_source(self, case, sources):
+        """Return the source that alone decides who gets into a live host; otherwise None."""
+        live = case.live(self._referee.sights[case.host])
+        if live is None or live.is_shared or len(sources) != 1:
+            return None
+        (source,) = sources.values()
+        if case.asks != [source.ask] or case.wishes != case.asks or source.inherited != OPEN:
+            return None
+        routes = serving.anywhere(self._tenants, case.host)
+        has_had_filter = sources.keys() & self._tenants.filters.keys()
+        if has_had_filter or not all(route.asks for route in routes):
+            return None
+        return None if source.ask.is_flawed or source.ask.requires_login else source
+
+    def _check_edit(self, case, last, source, held):
+        if not _is_explicit(case) or case.record.edited or last.live.headers:
+            return
+        if self._before[case.host].lives != (last.live,) or source.identity != last.source.identity:
+            return
+        # After a loss, pic takes what it had set for additions from the dashboard.
+        if admitted(last.live.door) != admitted(last.source.ask.door) or case.record.forgotten:
+            return
+        gained = admitted(source.ask.door) - admitted(last.live.door)
+        if not explicit.is_plain(last.source, source):
+            self._referee.met["a widening that is not explicit waits"] += bool(held)
+            return
+        self._referee.met["a plain explicit edit widens a host"] += bool(gained)
+        detail = f"{last.source.annotations} becomes {source.annotations}"
+        if held:
+            yield "an explicit edit is held", detail
+        elif gained and gained.isdisjoint(self._referee.sights[case.host].visits):
+            yield "an explicit edit is not deployed", detail
+
+    def _check_sso(self, case, last, source, held):
+        switched_off = last.live._replace(door=last.live.door.but(sso=False))
+        if source != last.source or self._before[case.host].lives != (switched_off,):
+            return
+        # An operator has no dashboard.
+        if case.host in self._referee.elsewhere:
+            return
+        sight = self._referee.sights[case.host]
+        self._referee.met["SSO from the dashboard stays off"] += "sso" in case.record.edited
+        if last.live.door.sso:
+            if sight.visits and not case.live(sight).door.sso:
+                yield "SSO that pic has set is not restored", f"{sight}"
+        elif held or case.live(sight).door.sso:
+            yield "SSO from the dashboard outlasts its switch", f"{sight}"
