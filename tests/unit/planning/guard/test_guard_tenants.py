@@ -13,6 +13,7 @@ from pic.model.names import SEED_LABELS, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import TunnelRef
 from pic.model.register import GoneBy, HostEntry
+from pic.planning.guard.access_annotations import summarise
 from pic.settings.parse import Tenants
 from tests.support.memories import NOW, OURS, entry, register
 from tests.support.tenants import (
@@ -168,11 +169,12 @@ def test_04_an_object_of_the_go_controller_blocks_its_host_and_no_other() -> Non
 
 def test_05_an_object_without_labels_in_another_namespace_is_not_ours() -> None:
     stripped = replace(live(B, "other"), labels={}, managed=True)
+    entries = [entry(A, annotations=summarise([ingress(A)]))]
 
-    planned = plan(cluster([ingress(A)], [live(A), stripped], [entry(A)]))
+    planned = plan(cluster([ingress(A)], [live(A), stripped], entries))
 
     assert (places(planned), planned.held) == ({A: "prod"}, ())
-    assert planned.register == register([entry(A)])
+    assert planned.register == register(entries)
 
 
 def test_06_the_objects_of_a_stack_with_our_name_and_another_id_are_not_ours() -> None:
