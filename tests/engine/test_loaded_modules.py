@@ -13,7 +13,7 @@ RUN = (
 OF_OTHER_STACKS = re.compile(
     r"pangolin_api|pihole|\.dns\b|gateway|http_route|snapshot\.proxies|\.forge\b|\.page$"
 )
-MOST_WITH_NOTHING_TO_DO = 233
+MOST_WITH_NOTHING_TO_DO = 235
 
 
 def loaded(stage, verb):

@@ -130,6 +130,26 @@ def test_all_plain_hosts_and_their_records_are_renamed_without_a_removal(lab):
     assert lab.up(maxRemovals=1, maxRemovalRatio=0).code == 0
 
 
+def test_a_rename_does_not_release_the_held_removal_of_a_record(lab):
+    lab.expose("c", namespace="blue", dns=True)
+    lab.expose("a", dns=True)
+    lab.up()
+    lab.expose("a")
+    lab.up(**NO_REMOVALS)
+    rename_both(lab)
+
+    assert lab.up(**NO_REMOVALS).held == {f"{A}/A": {"removed"}}
+
+
+def test_the_hold_of_the_new_name_advises_against_its_approval(lab):
+    deploy_with_password(lab)
+    rename_source(lab)
+
+    reasons = {change["host"]: change["reason"] for change in lab.up().report["held"]}
+
+    assert mentions(reasons[B], "do not approve", "dashboard")
+
+
 def test_a_widening_of_the_renamed_host_is_held(lab):
     lab.settings["autoApprove"] = "explicit"
     lab.expose("a", sso="true")

@@ -17,7 +17,7 @@ from dataclasses import replace
 from pic.core.frozen import frozen
 from pic.core.text import enumerated
 from pic.model import serialise
-from pic.model.notices import Ref, Verdict
+from pic.model.notices import Verdict
 from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.desired import Desired
@@ -27,7 +27,6 @@ from pic.planning.guard.subjects import (
     GuardedChange,
     HostSubject,
     HostSubjects,
-    Subject,
     ids_of,
 )
 from pic.planning.guard.verdicts import Verdicts, removal
@@ -41,6 +40,10 @@ _CLOSED = "is closed to all visitors"
 _CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
 _UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
 _MOVE_INSTEAD = "To keep the host, approve its move. To delete it, approve only the removal"
+_MOVES_LATER = (
+    "This run deletes the old resource. The next run needs no approval if the settings allow the"
+    " move"
+)
 _UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approve the removal"
 
 
@@ -121,7 +124,8 @@ class Deletions:
             if isinstance(host, HostSubject) and host.id in deleted:
                 entry = with_protection_by_others(host.entry, host.approved)
                 if move := replace(host, entry=entry, live=None, objects=()).planned_move():
-                    updated.append(replace(move, is_given_up=True))
+                    reason = f"{move.reason}. {_MOVES_LATER}"
+                    updated.append(replace(move, reason=reason, is_given_up=True))
         return updated
 
     def _name_inheritance(self, change: GuardedChange) -> GuardedChange:
@@ -237,53 +241,6 @@ def _with_loss_named(change: GuardedChange, loss: _Loss) -> GuardedChange:
         return change
     reason = f"{change.reason}. Approving deletes its resource, and {loss}"
     return replace(change, reason=reason, loses=loss.in_digest)
-
-
-def advise_renames(
-    held: list[GuardedChange], request: PlanRequest, desired: Desired, builder: PlanBuilder
-) -> list[GuardedChange]:
-    """Return the held changes. A closed host whose new name may be waiting says how to rename."""
-    if not any(change.closes for change in held):
-        return held
-    waiting = _find_waiting_names(request, desired, builder)
-    advised = []
-    for change in held:
-        reason = change.reason
-        host = change.subject
-        is_dropped = change.closes and isinstance(host, HostSubject) and host.planned is None
-        if is_dropped and (new_names := _guess_new_names(host, waiting, request)):
-            new_name = new_names[0] if len(new_names) == 1 else "the new name"
-            reason += (
-                f". To rename it and lose nothing, change its domain to {new_name} in Pangolin's"
-                " dashboard, which needs no approval"
-            )
-        advised.append(replace(change, reason=reason))
-    return advised
-
-
-def _find_waiting_names(
-    request: PlanRequest, desired: Desired, builder: PlanBuilder
-) -> list[tuple[str, Ref]]:
-    """Return each new host that is held or lacks its login, with a source that asks for it."""
-    asked = [(host, asking.source) for host, asking in desired.protection_requests.items()]
-    for resource in desired.resources:
-        owners = [owner.about for owner in resource.owners]
-        sources = desired.behind_proxy.get(resource.host, owners)
-        asked.extend((resource.host, source) for source in sources)
-    taken = {*builder.resources, *desired.conflicts, *(live.host for live in request.snapshot.live)}
-    return [(host, source) for host, source in asked if host not in taken]
-
-
-def _guess_new_names(
-    host: Subject, waiting: Sequence[tuple[str, Ref]], request: PlanRequest
-) -> list[str]:
-    """Return the waiting names of a closed host's source, or of its owners if that is gone."""
-    candidates = [(name, source) for name, source in waiting if source.namespace in host.owners]
-    kind, _, source_name = host.entry.source.partition("/")
-    old_source = Ref(kind, host.entry.namespace, source_name)
-    if candidates and any(source.about == old_source for source in request.snapshot.ingresses):
-        return sorted({name for name, source in candidates if source == old_source})
-    return sorted({name for name, _ in candidates})
 
 
 def close(

@@ -397,7 +397,10 @@ class _Guard:
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.after(register, decision.approved_ids)
         held_changes = [_with_notes(it, builder) for it in decision.held]
-        held_changes = deletions.advise_renames(held_changes, request, self._desired, builder)
+        if any(change.closes for change in held_changes):
+            from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - few runs need it
+
+            held_changes = advise_renames(held_changes, request, self._desired, builder)
         for change in held_changes:
             notices.put(_notice(change))
         widened_hosts.report_unapproved(

@@ -12,6 +12,7 @@ from pic.report.plans.review import Review
 
 PLANNED = "Planned changes"
 REFUSED = "Refused changes, which pic does not deploy"
+_RENAMED = "Pulumi lists the old name of a renamed host as deleted. Its resource in Pangolin stays."
 OF_WHOLE_RUN = "This plan is for a pulumi up without --target or --exclude."
 
 
@@ -39,6 +40,8 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     if review.is_still_served:
         parts.append(text.render_warnings((), still_served=True))
     parts.append(summary.totals(review))
+    if any(update.live.former_host for update in review.changes.rewritten):
+        parts.append(_RENAMED)
     if may_skip:
         parts.append(OF_WHOLE_RUN)
     return "\n\n".join(parts)

@@ -313,7 +313,9 @@ def as_json(review: Review) -> Json:
         "counts": _json_counts(review),
         "refusal": _json_refusal(review),
         "held": [held_json(held) for held in changes.held],
-        "heldCommand": review.held_command if changes.acknowledge_all else None,
+        "heldCommand": _json_command(review, changes.acknowledge_all)
+        if changes.acknowledge_all
+        else None,
         "public": [
             {
                 "host": opening.host,
@@ -351,6 +353,14 @@ def as_json(review: Review) -> Json:
         "noticeReasons": groups.as_json(review.notices),
         "notices": [serialise.notice(notice) for notice in review.notices],
     }
+
+
+def _json_command(review: Review, digest: str) -> str:
+    """Return what approves a digest. Scripts read it, so it is a command even for a schedule."""
+    renderer = wording.current().for_stack(review.stack)
+    if renderer.is_scheduled:
+        return wording.Renderer.command(renderer, "up", f"--acknowledge {digest}")
+    return renderer.approval(digest)
 
 
 def _json_outside(exposure: OutsideExposure) -> Json:
@@ -425,7 +435,7 @@ def _json_refusal(review: Review) -> Json | None:
     return {
         "reasons": [refusal.message for refusal in review.refusals],
         "staleAcknowledgement": review.stale_acknowledgement or None,
-        "command": review.command if review.acknowledgeable else None,
+        "command": _json_command(review, review.changes.digest) if review.acknowledgeable else None,
         "variable": review.variable if review.acknowledgeable else None,
     }
 
