@@ -13,8 +13,6 @@ from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABL
 from pic.settings import project_file
 from pic.settings.stack_file import short_name, stacks
 
-# The job of a schedule sets this for its `pic up`.
-SCHEDULE_VARIABLE = "PIC_SCHEDULE"
 # Without these overrides, a command would find other hosts, and so accept no digest.
 _REPEATED = re.compile(r"(pic:)?(stackId|takeOver)=[\w.,:-]+")
 
@@ -30,8 +28,8 @@ class PullRequestRenderer(Renderer):
 
 
 def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[Renderer]:
-    if environment.get(SCHEDULE_VARIABLE):
-        return wording.GitLabSchedule if environment.get("GITLAB_CI") else wording.Schedule
+    if of_job := wording.find_job_renderer(environment):
+        return of_job
     if environment.get("PIC_INPUT_VERB") == "diff":
         return PullRequestRenderer
     stack = getattr(options, "stack", None)

@@ -13,7 +13,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from pic.backend import location, stores
-from pic.cli import common, main, renderers
+from pic.cli import common, main
 from pic.cluster import listing
 from pic.cluster.stored_state import StoredState
 from pic.core import private_folder, wording
@@ -33,7 +33,7 @@ def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
     parser.add_argument("--stack", required=True)
     parser.add_argument("--state-namespace", type=common.namespace, default="")
     options, flags = parser.parse_known_args(words)
-    environment[renderers.SCHEDULE_VARIABLE] = "true"
+    environment[wording.SCHEDULE_VARIABLE] = "true"
     try:
         with ExitStack() as held:
             held.enter_context(_in_runner_temp(environment))

@@ -28,6 +28,7 @@ from pic.core.wording import (
     WATCHER_VARIABLE,
     Quote,
     Renderer,
+    find_job_renderer,
 )
 
 # The namespace of the manifests in deploy/, and the one that the manual gives the chart.
@@ -201,7 +202,8 @@ class FromVariables(Pod):
 
 def inherited(environment: Mapping[str, str]) -> Renderer:
     """Return the renderer of a provider, whose engine has passed on the variables of the run."""
-    base = Renderer(program=environment.get(PROGRAM_VARIABLE) or Renderer.program)
+    kind = find_job_renderer(environment) or Renderer
+    base = kind(program=environment.get(PROGRAM_VARIABLE) or Renderer.program)
     return for_pod(base, environment, USUAL_NAMESPACE)
 
 

@@ -8,7 +8,7 @@ error. A new remedy is a class in `pic.core.remedies` and a case in `Renderer.st
 its runs compare hashes of their warnings, so they must choose the same renderer.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import ClassVar, Self, assert_never
@@ -37,6 +37,8 @@ CHART_VARIABLE = "PIC_CHART"
 VARIABLES_VARIABLE = "PIC_FROM_VARIABLES"
 # Tells the processes that pic starts under which name the user has started it.
 PROGRAM_VARIABLE = "PIC_PROGRAM"
+# The job of a schedule sets this for its `pic up`.
+SCHEDULE_VARIABLE = "PIC_SCHEDULE"
 KEY_PAGE = "in the dashboard of Pangolin under Organization > API Keys"
 # Marks a text to copy, in the format of a report.
 Quote = Callable[[str], str]
@@ -194,6 +196,13 @@ class GitLabSchedule(Schedule):
     """The same on GitLab, where a project may forbid the variables of a single pipeline."""
 
     place = "project's CI/CD variable PIC_ACKNOWLEDGE"
+
+
+def find_job_renderer(environment: Mapping[str, str]) -> type[Schedule] | None:
+    """Return the kind of renderer for a process of a scheduled job; None for any other process."""
+    if not environment.get(SCHEDULE_VARIABLE):
+        return None
+    return GitLabSchedule if environment.get("GITLAB_CI") else Schedule
 
 
 # Not a context variable, because threads make messages too.

@@ -122,7 +122,7 @@ def test_a_digest_that_matches_nothing_does_not_wait_for_its_change_to_return(la
 def test_each_verb_advises_the_job_of_a_scheduled_stack(lab, cause):
     cause(lab)
     schedule(lab)
-    diffs = [f"diff --output {kind}" for kind in ("text", "json", "markdown", "html")]
+    diffs = [f"diff --output {kind}" for kind in ("text", "markdown", "html")]
 
     for command in (*diffs, "status", f"explain {A}", "page", "up --yes", "acknowledge 0a"):
         result = lab.pic(*command.split())
@@ -130,6 +130,14 @@ def test_each_verb_advises_the_job_of_a_scheduled_stack(lab, cause):
         text = result.out + result.err
         assert re.findall(r".{0,60}(?:pic up|pulumi up|--acknowledge)", text) == [], command
         assert JOB in text, command
+
+
+def test_json_keeps_a_command_for_a_scheduled_stack(lab):
+    deploy(lab, "own", sso="true")
+    lab.expose("a")
+    schedule(lab)
+
+    assert '"heldCommand": "pic up --stack prod --ack' in lab.pic("diff", "--output=json").out
 
 
 @pytest.mark.parametrize("forge", forges.ALL)

@@ -1,5 +1,7 @@
 """With `pic:autoApprove: explicit`, pic deploys what an annotation says, and holds the rest."""
 
+from unittest.mock import Mock
+
 import pytest
 
 from tests.histories import dashboard, objects
@@ -193,6 +195,28 @@ def test_an_edit_is_held_without_a_record(lab):
     lab.expose("c", namespace="blue")
 
     assert_stays_held(lab, deploy(lab, NO_SSO))
+
+
+def test_an_edit_is_held_if_a_login_of_the_proxy_goes_with_it(lab):
+    lab.site.put("Middleware", "red", "door", {"spec": {"basicAuth": {"secret": "users"}}})
+    middleware = {"traefik.ingress.kubernetes.io/router.middlewares": "red-door@kubernetescrd"}
+    deploy(lab, SSO | {"bare": middleware}, "controller")
+
+    assert_stays_held(lab, deploy(lab, NO_SSO, "controller"))
+
+
+def test_an_approved_edit_gets_one_event(lab, monkeypatch):
+    cluster = lab.site.cluster
+    answer = Mock(wraps=cluster.answer)
+    monkeypatch.setattr(cluster, "answer", answer)
+    lab.settings["events"] = True
+
+    for annotations in (BOB_ALONE, WITH_ANN, WITH_ANN):
+        deploy(lab, annotations)
+
+    events = [call.args[2] for call in answer.call_args_list if call.args[1].endswith("/events")]
+    [message] = (event["message"] for event in events if event["reason"] == "AutoApproved")
+    assert mentions(message, "pic:autoApprove", "ann@example.com")
 
 
 def test_the_default_login_ends_with_an_annotation(lab):

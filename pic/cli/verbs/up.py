@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 
-from pic.cli import common, renderers
+from pic.cli import common
 from pic.cli.deploy import deploying
 from pic.cli.deploy.deploying import RunOutcome
 from pic.core import logs, wording
@@ -102,7 +102,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
-    if wording.current().is_scheduled and not environment.get(renderers.SCHEDULE_VARIABLE):
+    if wording.current().is_scheduled and not environment.get(wording.SCHEDULE_VARIABLE):
         logs.log(
             logs.WARN,
             "a scheduled job deploys this stack. This run shares neither the job's state nor its"
@@ -120,7 +120,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise
     finally:
         deploying.write_report(options.report, record, error, code)
-        if environment.get(renderers.SCHEDULE_VARIABLE) or environment.get("PIC_INPUT_VERB"):
+        if environment.get(wording.SCHEDULE_VARIABLE) or environment.get("PIC_INPUT_VERB"):
             from pic.cli.deploy import job_summary  # noqa: PLC0415 - it loads the reports
 
             job_summary.write(record, error, environment)

@@ -545,6 +545,8 @@ def _without_needless_change(new: HostEntry, old: HostEntry | None) -> HostEntry
     """
     if old is None or not (old.last_move or old.reopened or old.former_annotations):
         return new
+    # An entry of an earlier release gains its annotations, and otherwise stays as it was stored.
+    old = replace(old, annotations=old.annotations or new.annotations)
     cleared = replace(old, last_move=None, reopened=False, former_annotations={})
     return old if new == cleared else new
 

@@ -40,7 +40,7 @@ def test_a_warning_on_a_pull_request_names_no_second_way_to_approve():
 
 
 def test_a_schedule_names_the_job_for_each_deployment():
-    renderers.choose(Namespace(stack="prod"), {renderers.SCHEDULE_VARIABLE: "true"})
+    renderers.choose(Namespace(stack="prod"), {wording.SCHEDULE_VARIABLE: "true"})
 
     assert wording.step(Deploy()) == wording.step(Deploy("--yes")) == "run the scheduled job"
     assert says(wording.for_stack("up", "--full"), "scheduled job", "--full")
