@@ -37,7 +37,7 @@ def test_what_pic_had_set_on_a_former_resource_approves_nothing_on_this_one(aske
         stack.up(Apply("red/c"), Apply("red/a", asked))
         stack.up(Delete("red/a"))
 
-        made = Create("a", by_hand, targets=("/ web.red:80",))
+        made = Create("a", by_hand, targets=("/ web.red.svc:80",))
         stack.up(made, Apply("red/a", asked), take_over="a", code=8)
         stack.up(code=8)
         stack.up(acknowledge="a")
