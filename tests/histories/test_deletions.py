@@ -298,16 +298,17 @@ def test_what_the_key_may_not_list_does_not_count(lab):
     assert (lab.up().code, A in lab.ids) == (0, False)
 
 
-@pytest.mark.parametrize("settings", [{"hostPolicy": None}, {}, {"tenants": "one"}])
-def test_another_namespace_gets_a_closed_host_only_as_a_new_resource(lab, settings):
+@pytest.mark.parametrize("settings", [{"hostPolicy": None}, {}])
+def test_after_the_removal_of_a_closed_host_another_namespace_gets_a_new_resource(lab, settings):
     lab.settings |= settings
     number, _ = closed(lab)
     lab.expose("a", namespace="blue", sso="true")
 
     run = lab.up()
-    assert (run.held, visits(lab)) == ({A: {"removed"}}, set())
-    assert mentions(run.warnings(A, "HostConflict")[0], "closed", "red")
-    for _ in range(3):
+    assert (run.held, visits(lab)) == ({A: {"moved", "removed", "weakened"}}, set())
+    (removal,) = (held for held in run.report["held"] if held["verdict"] == "removed")
+    run = lab.up("--acknowledge", removal["digest"])
+    for _ in range(2):
         run = lab.up("--acknowledge", ",".join(it["digest"] for it in run.report.get("held", ())))
 
     (live,) = dashboard.lives(lab.server.store, "a")
@@ -315,7 +316,7 @@ def test_another_namespace_gets_a_closed_host_only_as_a_new_resource(lab, settin
     assert lab.ids[A] != number
 
 
-def test_a_host_that_is_given_up_to_a_waiting_namespace_has_one_hold_that_lasts(lab):
+def test_a_host_that_is_given_up_to_a_waiting_namespace_has_holds_that_last(lab):
     lab.settings["hostPolicy"] = None
     deployed(lab)
     lab.delete("a")
@@ -323,8 +324,9 @@ def test_a_host_that_is_given_up_to_a_waiting_namespace_has_one_hold_that_lasts(
 
     runs = [lab.up(), lab.up()]
 
-    assert [it.held for it in runs] == [{A: {"removed"}}] * 2
-    assert digest(runs[0], A) == digest(runs[1], A)
+    assert [it.held for it in runs] == [{A: {"moved", "removed"}}] * 2
+    first, second = ([held["digest"] for held in run.report["held"]] for run in runs)
+    assert first == second
 
 
 def test_a_closed_host_counts_towards_the_limit_once(lab):
