@@ -39,7 +39,7 @@ from pic.planning.ownership.next_register import with_protection_by_others
 _CLOSED = "is closed to all visitors"
 _CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
 _UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
-_MOVE_INSTEAD = "To keep the host, approve its move. To delete it, approve only the removal"
+_MOVE_INSTEAD = "To keep the host, approve its move or both. To delete it, approve only the removal"
 _MOVES_LATER = (
     "This run deletes the old resource. The next run needs no approval if the settings allow the"
     " move"

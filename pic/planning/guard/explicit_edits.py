@@ -206,10 +206,19 @@ def _may_be_asked_for(widening: Widening, before: AccessPolicy, wanted: AccessPo
     if widening.part is Part.PRIVATE:
         return wanted.has_login and not is_open(served)
     if widening.part is Part.RULES:
-        return not is_open(served) or is_open(replace(served, rules=before.rules))
+        if _has_allow_rule(wanted):
+            # An allow list that replaces a login and lacks its `deny` rules is a mistake.
+            reference = replace(before, blocked=False, enabled=True)
+        else:
+            reference = replace(served, rules=before.rules)
+        return not is_open(served) or is_open(reference)
     if widening.part is Part.SSO:
         return not any(map(wanted.unread, MEMBERS))
     return True
+
+
+def _has_allow_rule(policy: AccessPolicy) -> bool:
+    return any(rule.action == ALLOW for rule in policy.rules)
 
 
 def _overrides_dashboard(
@@ -231,5 +240,5 @@ def _overrides_dashboard(
         return True
     adds_whitelist = before.emails is None and Part.EMAILS in widened
     adds_method = adds_whitelist or not widened.isdisjoint((Part.SSO, *SECRETS))
-    skips_login = Part.RULES in widened and any(rule.action == ALLOW for rule in wanted.rules)
+    skips_login = Part.RULES in widened and _has_allow_rule(wanted)
     return login.has_login and (adds_method or skips_login)

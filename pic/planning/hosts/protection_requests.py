@@ -59,7 +59,7 @@ def _describe_request(source: Ingress, options: IngressOptions, *, has_dashboard
     if options.require_login and would_login_protect:
         advice = (
             f"Add {PREFIX}sso or {PREFIX}password-secret-ref. For an existing host, a password from"
-            " Pangolin's dashboard counts too"
+            " Pangolin's dashboard counts too. To rename such a host, change its domain there"
         )
         if not has_dashboard:
             advice = (
