@@ -13,6 +13,7 @@ MAY_ASK = {
     "cli/views/status_view.py",
     "cluster/listing.py",
     "cluster/status.py",
+    "engine/prepare/kept_resources.py",
     "engine/prepare/repair.py",
     "planning/ownership/other_stacks.py",
     "run/published_status.py",

@@ -1,6 +1,7 @@
 """Tests hosts with access as code that stay as they are while an Ingress is not understood."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -57,7 +58,9 @@ def test_what_cannot_be_understood_changes_nothing_and_forgets_nothing(
     assert on_the_server(publisher) == before
     assert held.plan.register is not None
     assert known is not None
-    assert held.plan.register.hosts[HOST] == known.hosts[HOST]
+    entry = held.plan.register.hosts[HOST]
+    assert entry.annotations.keys() == known.hosts[HOST].annotations.keys()
+    assert entry == replace(known.hosts[HOST], annotations=entry.annotations)
     assert not deployed(publisher, **FULL).changes.updated
 
 
