@@ -3,6 +3,8 @@
 import pytest
 
 from tests.histories import dashboard
+from tests.histories.replaying import check
+from tests.histories.steps import Apply, Ports, Rebuild, Up
 from tests.support.rebuilding import WAYS, host, new_lab
 
 A = host("a")
@@ -97,3 +99,10 @@ def test_a_new_share_link_voids_the_digest_of_the_move(lab):
     dashboard.edit(lab.server, "a", "link", value=True)
 
     assert lab.up(acknowledge=move["digest"]).held == {A: {"moved", "removed"}}
+
+
+def test_the_held_move_of_a_port_in_a_rebuilt_cluster_does_not_keep_it_open():
+    port = {"tcp-ports": "15432:5432"}
+    rebuilt = [Apply("red/c"), Ports("red", port), Up(), Rebuild(restored="both"), Apply("red/c")]
+
+    check([*rebuilt, Ports("blue", port), Ports("red", port | {"block-access": "true"}), Up()])

@@ -29,6 +29,16 @@ def test_sso_from_the_dashboard_can_be_switched_off_there(lab, annotations):
     assert lab.up("--full").code == 0
 
 
+def test_sso_of_a_resource_that_pic_has_taken_over_is_the_dashboards(lab):
+    targets = ["/ web.red.svc.cluster.local:80"]
+    dashboard.create(lab.server, "a", {"sso": True}, private=False, targets=targets)
+    lab.expose("a")
+    lab.up(takeOver=["a.example.com"])
+
+    assert "no longer" not in lab.up().report["held"][0]["reason"]
+    assert switch_sso(lab, is_on=False) == (0, False)
+
+
 def test_sso_is_restored_once_an_annotation_has_asked_for_it(lab):
     lab.expose("a")
     lab.up()

@@ -310,7 +310,9 @@ class _Guard:
         asked = requested.policy if requested else OPEN
         if declared.sso != asked.sso or declared.rules != asked.rules:
             by_hand = hand_made.access(live, self._request.memory)
-            if by_hand.sso and declared.sso and not asked.sso:
+            # pic has set nothing on a resource that it takes over.
+            is_from_dashboard = by_hand.sso or (live.offered and live_policy.sso)
+            if is_from_dashboard and declared.sso and not asked.sso:
                 set_by_others = replace(set_by_others, sso=True)
             copied_rules = [
                 it for it in by_hand.rules if it in declared.rules and it not in asked.rules

@@ -240,8 +240,9 @@ class Verdicts:
             # Another team would get the password and the share links of the old owner.
             yield replace(move, ignores_limit=True, is_given_up=True)
         elif subject.is_awaited:
-            # The old source may still arrive, so its owner may still want the subject.
-            yield replace(move, ignores_limit=True)
+            # The old source may still arrive, so its owner may still want the subject. But no
+            # hold may keep a port open that has to close.
+            yield replace(move, ignores_limit=True, is_given_up=self._is_closed_port(subject))
         # `pic:hostPolicy` does not cover ports.
         elif settings.host_policy is None or subject.port:
             yield self._with_reservation(move)

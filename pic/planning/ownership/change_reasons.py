@@ -264,7 +264,7 @@ def dropped(
     if ingress is None or ingress.route or BLOCK in lost_names:
         return ""
     is_implied = entry.login_by_default or access.pass_through.provider or not entry.sso
-    if SSO in lost_names and is_implied:
+    if SSO in lost_names and (is_implied or entry.unmanaged.sso):
         return ""
     if any(_has_annotation(ingress, it) for it in lost_names):
         return ""
