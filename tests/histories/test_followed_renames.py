@@ -150,6 +150,18 @@ def test_the_hold_of_the_new_name_advises_against_its_approval(lab):
     assert mentions(reasons[B], "do not approve", "dashboard")
 
 
+def test_a_closed_host_is_not_told_to_take_the_new_name_of_another(lab):
+    lab.expose("d")
+    deploy_with_password(lab)
+    dashboard.edit(lab.server, "d", "link", value=True)
+    lab.delete("d")
+    lab.site.put("Ingress", "red", "a", objects.ingress("b", {}, 80))
+
+    reasons = {change["host"]: change["reason"] for change in lab.up().report["held"]}
+
+    assert (ADVICE in reasons[A], ADVICE in reasons[host("d")]) == (True, False)
+
+
 def test_a_widening_of_the_renamed_host_is_held(lab):
     lab.settings["autoApprove"] = "explicit"
     lab.expose("a", sso="true")

@@ -16,8 +16,13 @@ def advise_renames(
     """Return the held changes, with that advice at the old name and at the new one."""
     waiting = _find_waiting_names(request, desired, builder)
     advice = {}
-    for host in (change.subject for change in held if change.closes):
-        new_names = _guess_new_names(host, waiting, request)
+    closed = [change.subject for change in held if change.closes]
+    closed_sources = set(map(_find_source, closed))
+    for host in closed:
+        # A name that the source of another closed host asks for is the new name of that host.
+        other_sources = closed_sources - {_find_source(host)}
+        candidates = [(name, source) for name, source in waiting if source not in other_sources]
+        new_names = _guess_new_names(host, candidates, request)
         if host.planned is not None or not new_names:
             continue
         new_name = new_names[0] if len(new_names) == 1 else "the new name"
@@ -49,13 +54,17 @@ def _find_waiting_names(
     return [(host, source) for host, source in asked if host not in taken]
 
 
+def _find_source(host: Subject) -> Ref:
+    kind, _, name = host.entry.source.partition("/")
+    return Ref(kind, host.entry.namespace, name)
+
+
 def _guess_new_names(
     host: Subject, waiting: Sequence[tuple[str, Ref]], request: PlanRequest
 ) -> list[str]:
     """Return the waiting names of a closed host's source, or of its owners if that is gone."""
     candidates = [(name, source) for name, source in waiting if source.namespace in host.owners]
-    kind, _, source_name = host.entry.source.partition("/")
-    old_source = Ref(kind, host.entry.namespace, source_name)
+    old_source = _find_source(host)
     if candidates and any(source.about == old_source for source in request.snapshot.ingresses):
         return sorted({name for name, source in candidates if source == old_source})
     return sorted({name for name, _ in candidates})
