@@ -27,7 +27,6 @@ from tests.engine.home_lab_servers import (
     DEAD,
     ECHOES,
     INTERNAL,
-    PATHS,
     Answer,
     Server,
     Visit,
@@ -35,13 +34,14 @@ from tests.engine.home_lab_servers import (
     simulated_server,
     word,
 )
-from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED
+from tests.engine.visiting import LOGIN, NO_ROUTE
 from tests.support.deployed import write_executable
 from tests.support.facts import mentions
 
 STAYING = {
     "sonarr",  # every visitor skips its login
     "test",  # its Service is gone
+    "old",  # it is disabled
     "ci",  # only /hook is exposed, and its Ingress has /
     "blog",  # it reaches Traefik at another port than the others
     "tasks",  # the outside site reaches Traefik at its load balancer
@@ -52,7 +52,6 @@ STAYING = {
 }
 # Each host that moves with differences, and facts that the list must name.
 DIFFERING = {
-    "old": ("401",),
     "shop": ("/api",),
     "paperless": ("health check",),
     "jellyfin": ("health check", "192.168.1.20:8096"),
@@ -62,7 +61,6 @@ DIFFERING = {
 }
 # What those differences mean for visitors.
 NOTICED = {
-    **{Visit("old", path): REFUSED for path in PATHS},
     Visit("shop", "/apiary"): "shop/web:80 /apiary",
     Visit("desktop"): "dev/guacamole:8080 /guacamole/",
     Visit("pdf", "/apple"): NO_ROUTE,
