@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from pic.model.notices import Reason
+from pic.planning.guard.access_annotations import summarise
 from pic.run.run_context import RunContext
 from tests.support.api import ingress
 from tests.support.pass_through import passing
@@ -58,9 +59,11 @@ def test_what_cannot_be_understood_changes_nothing_and_forgets_nothing(
     assert on_the_server(publisher) == before
     assert held.plan.register is not None
     assert known is not None
-    entry = held.plan.register.hosts[HOST]
-    assert entry.annotations.keys() == known.hosts[HOST].annotations.keys()
-    assert entry == replace(known.hosts[HOST], annotations=entry.annotations)
+    expected = known.hosts[HOST]
+    if options.get("sso_provider") == "Nobody":
+        # pic can read these annotations, and they ask for no further visitor, so it records them.
+        expected = replace(expected, annotations=summarise(held.snapshot.ingresses))
+    assert held.plan.register.hosts[HOST] == expected
     assert not deployed(publisher, **FULL).changes.updated
 
 
