@@ -3,8 +3,9 @@
 import pytest
 
 from tests.histories import dashboard
+from tests.histories.luck import Luck
 from tests.histories.replaying import check
-from tests.histories.steps import Apply, Ports, Rebuild, Up
+from tests.histories.steps import Apply, Kill, Ports, Rebuild, Up
 from tests.support.rebuilding import WAYS, host, new_lab
 
 A = host("a")
@@ -69,6 +70,24 @@ def test_another_team_needs_the_digest_of_the_move(lab, way, settings, has_gap):
     assert (lab.up(acknowledge=move["digest"]).code, lab.ids) == (0, ids)
     assert read_live(lab).door.password
     assert not read_live(lab).door.blocked
+
+
+@pytest.mark.parametrize("loses_state", [True, False])
+@pytest.mark.parametrize("writes", [0, 1, 2])
+def test_a_killed_move_is_finished_with_the_resource(lab, writes, loses_state):
+    ids = move_ingress(lab)
+    digest = list_holds(lab.up())["moved"]["digest"]
+    lab.server.luck = Luck(Kill(after=writes, of="write"))
+    lab.site.up("prod", lab.settings | {"acknowledge": digest}, full=False)
+    assert lab.server.luck.struck
+    assert read_live(lab).door.password
+    lab.server.luck = Luck()
+    if loses_state:
+        lab.site.lose_state("prod")
+
+    assert (lab.up().code, lab.ids) == (0, ids)
+    live = read_live(lab)
+    assert (live.backends, bool(live.door.password), live.door.blocked) == ({"blue"}, True, False)
 
 
 def test_the_digest_for_all_moves_the_host_and_deletes_nothing(lab):
