@@ -12,11 +12,14 @@ TRY := .toolchain/try
 WORKERS ?= 3
 # The markers of the tests that need more than Python.
 HEAVY := engine or cluster or browser
-# `make ci` narrows these two, to end well within 90 minutes on two slow processors.
-HEAVY_SELECTED = $(HEAVY)
-COVERAGE = --cov --cov-report=term
 # The folders that have only such tests. Each worker would import them just to leave them out.
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
+TESTS ?= $(HEAVY_FOLDERS) tests/toolchain
+# `make ci` switches these two off, to end within 65 minutes on two slow processors.
+WEEKLY ?= yes
+COVERAGE = --cov --cov-report=term
+UNLESS_WEEKLY = $(if $(filter no,$(WEEKLY)), and not weekly)
+HEAVY_SELECTED = ($(HEAVY))$(UNLESS_WEEKLY)
 # Runs the tests that need only Python, once -m has left out HEAVY.
 PYTHON_TESTS := $(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal \
   $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed tests/runners)
@@ -27,7 +30,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-engine test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 ##@ Start here
 
@@ -44,7 +47,7 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@dev/install.sh $(VENV) --no-build-isolation --editable .
 	@touch $@
 
-test: setup ## Runs the quick tests that need only Python, in under three minutes
+test: setup ## Runs the quick tests that need only Python
 	@$(PYTHON_TESTS) -m "not (slow or $(HEAVY))" $(ARGS)
 	@echo "make test-python adds the slow tests, such as the histories."
 	@echo "make test-all adds those, the tests on the real engine, the real API server and a browser, and the tutorial."
@@ -69,7 +72,7 @@ help: ## Lists the targets
 ##@ After a change
 
 test-python: setup ## Runs the quick and the slow tests that need only Python; ARGS=tests/histories
-	@$(PYTHON_TESTS) -m "not ($(HEAVY))" $(ARGS)
+	@$(PYTHON_TESTS) -m "not ($(HEAVY))$(UNLESS_WEEKLY)" $(ARGS)
 
 expected: setup ## Rewrites the expected wording of messages; ARGS=tests/unit/cli
 	@$(MAKE) --no-print-directory test-python ARGS="--snapshot-update $(ARGS)"
@@ -89,15 +92,18 @@ lock: setup ## Compiles the lock files
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
 	@$(COMPILE) dev/publishing.in --output-file dev/publishing.txt
 
+test-engine: toolchain servers ## Runs the tests on the real engine, API server and browser; TESTS=tests/cluster WEEKLY=no
+	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(TESTS) $(ARGS)
+
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
 	@$(MAKE) --no-print-directory test-python ARGS="$(COVERAGE)"
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(HEAVY_FOLDERS) tests/toolchain
-	@$(MAKE) --no-print-directory --jobs 2 test-runners tutorial test-newest
+	@$(MAKE) --no-print-directory test-engine
+	@$(MAKE) --no-print-directory --jobs 3 test-runners tutorial test-newest
 
 # The downloads run beside the build of the engine.
 ci: setup ## Runs lint, docs-site and test-all, without coverage and the weekly tests
 	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
-	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all COVERAGE= HEAVY_SELECTED="($(HEAVY)) and not weekly"
+	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all COVERAGE= WEEKLY=no
 
 ##@ Demos and local servers
 
@@ -175,7 +181,7 @@ compare: setup ## Lists where the checkout behaves unlike a commit; BASE=main HI
 
 test-fast: test ## Is another name for test
 
-test-newest: setup ## Tests pic beside the newest Pulumi SDKs
+test-newest: toolchain ## Tests the program, the providers and the driver with the newest Pulumi SDKs
 	@dev/newest_sdks.sh
 
 test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1

@@ -24,6 +24,11 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+    permissions:
+      contents: read
+
   # The build tools run in a job that can neither sign nor publish.
   build:
     runs-on: ubuntu-24.04
@@ -69,7 +74,7 @@ jobs:
         with: {name: dist, path: dist, if-no-files-found: error}
 
   publish:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release

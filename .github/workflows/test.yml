@@ -1,7 +1,7 @@
-# Runs lint and the tests that need only Python. `make ci` runs the rest: see CONTRIBUTING.md.
+# Runs all that `make ci` runs, in parallel jobs. The workflow `release` waits for them too.
 name: test
 
-on: pull_request
+on: [pull_request, workflow_call]
 
 permissions: {}
 
@@ -11,12 +11,20 @@ concurrency:
 
 jobs:
   make:
+    name: ${{ matrix.arguments }}
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test-python]
+        arguments:
+          - lint docs-site
+          - servers test-python
+          - test-engine WEEKLY=no TESTS='tests/engine/test_[a-l]*.py'
+          - test-engine WEEKLY=no TESTS='tests/engine/test_[!a-l]*.py'
+          - test-engine WEEKLY=no TESTS='tests/cluster tests/browser tests/toolchain'
+          - test-runners WEEKLY=no
+          - servers tutorial test-newest
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     permissions:
       contents: read
     steps:
@@ -24,4 +32,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.11"}
-      - run: make ${{ matrix.target }}
+      # Without this, Ubuntu gives the tests of the runners no network namespace, and they are skipped.
+      - if: startsWith(matrix.arguments, 'test-runners')
+        run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make ${{ matrix.arguments }}

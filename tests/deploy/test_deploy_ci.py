@@ -42,7 +42,7 @@ JOBS = {
 
 def steps() -> list[Json]:
     owners = [*jobs().values(), load(ACTION)["runs"], *load(RELEASE)["jobs"].values()]
-    return [step for owner in owners for step in owner["steps"]]
+    return [step for owner in owners if "uses" not in owner for step in owner["steps"]]
 
 
 def validate(schema: str, *words: str | Path) -> str:

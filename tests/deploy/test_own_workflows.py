@@ -1,6 +1,8 @@
 """Checks the workflows of pic's own repository."""
 
+import os
 import re
+import shlex
 import subprocess
 
 import yaml
@@ -25,10 +27,55 @@ def test_the_code_of_a_pull_request_gets_no_secret_and_cannot_write():
     workflow = yaml.safe_load(text)
     (job,) = workflow["jobs"].values()
 
-    assert workflow[True] == "pull_request"  # YAML reads the key `on` as a boolean
+    assert workflow[True] == ["pull_request", "workflow_call"]  # YAML reads `on` as a boolean
     assert job["permissions"] == {"contents": "read"}
     assert job["steps"][0]["with"] == {"persist-credentials": False}
     assert "secrets." not in text
+
+
+def list_commands(arguments):
+    """Return the commands that make would run, and the files that test-engine would test."""
+    command = ["make", "--dry-run", "--no-print-directory", *shlex.split(arguments)]
+    # The variables of an outer make would reach this one.
+    environment = {"PATH": os.environ["PATH"]}
+    printed = subprocess.check_output(command, cwd=ROOT, env=environment, text=True)
+    commands, files = set(), []
+    for line in printed.replace(" and not weekly", "").splitlines():
+        if "--dist loadgroup" in line:
+            for place in line.rpartition('"')[2].split():
+                files += ROOT.glob(place if place.endswith(".py") else f"{place}/**/test_*.py")
+        elif "--no-print-directory" not in line:
+            commands.add(line.strip())
+    return commands, files
+
+
+def test_the_jobs_of_a_pull_request_run_all_that_make_ci_runs():
+    (job,) = yaml.safe_load((WORKFLOWS / "test.yml").read_text())["jobs"].values()
+    expected_commands, expected_files = list_commands("ci")
+
+    commands, files = set(), []
+    for arguments in job["strategy"]["matrix"]["arguments"]:
+        job_commands, job_files = list_commands(arguments)
+        commands |= job_commands
+        files += job_files
+
+    # That command only begins the build early. `make toolchain` includes it.
+    assert expected_commands - commands == {".venv/bin/python -m dev.toolchain --engine"}
+    assert sorted(files) == sorted(expected_files)
+    assert ROOT / "tests/engine/test_driver.py" in files
+    assert job["steps"][-1] == {"run": "make ${{ matrix.arguments }}"}
+
+
+def test_a_release_is_published_only_after_the_jobs_of_a_pull_request():
+    jobs = yaml.safe_load((WORKFLOWS / "release.yml").read_text())["jobs"]
+    (publisher,) = (job for job in jobs.values() if "write" in job["permissions"].values())
+
+    assert jobs["test"] == {
+        "uses": "./.github/workflows/test.yml",
+        "permissions": {"contents": "read"},
+    }
+    assert "test" in publisher["needs"]
+    assert "if" not in publisher
 
 
 def test_the_weekly_workflow_runs_each_search_of_the_table_with_a_seed():

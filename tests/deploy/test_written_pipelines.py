@@ -58,7 +58,6 @@ def test_actionlint_finds_nothing(tmp_path: Path) -> None:
     write(tmp_path, "github", "prod", "acme/1.10")
     if origin.origin() == PUBLIC:
         write_singles(tmp_path, "github")
-    (tmp_path / ".github/workflows/release.yml").symlink_to(ROOT / ".github/workflows/release.yml")
     commit(tmp_path)
 
     result = subprocess.run([program], cwd=tmp_path, capture_output=True, text=True, check=False)
