@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs pic beside the newest Pulumi SDKs, with pip and with uv, and runs tests/program with them.
+# Installs pic beside the newest Pulumi SDKs, with pip and with uv, and tests the code that uses them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 folder=$(mktemp -d) && trap 'rm -rf "$folder"' EXIT
@@ -24,7 +24,14 @@ done
 
 with_uv --constraint <(grep -oE '^(pytest|pytest-xdist|syrupy|hypothesis|dnspython)==\S+' requirements-dev.txt) \
   pytest pytest-xdist syrupy hypothesis dnspython
-for fast in true false; do
-  echo "PIC_FAST_REGISTRATION=$fast"
-  PIC_FAST_REGISTRATION=$fast "$folder/uv/bin/python" -m pytest -q -n 2 tests/program
-done
+run_tests() { "$folder/uv/bin/python" -m pytest -q "$@"; }
+
+run_tests tests/program tests/unit/engine/drive tests/unit/package tests/unit/targets/{base,*/provider}
+echo "PIC_FAST_REGISTRATION=false"
+PIC_FAST_REGISTRATION=false run_tests tests/program
+
+# Only a real engine calls the providers and the driver as Pulumi does. The toolchain has the plugin of just one pulumi-kubernetes.
+with_uv "$(grep -oE '^pulumi-kubernetes==\S+' dev/constraints.txt)"
+echo "on the real engine, with $(sdks uv)"
+# This case runs `pulumi up`, `pic up` and `pic destroy`, with the providers of Pangolin and Pi-hole.
+run_tests tests/engine/test_releases.py -k r3025fc0-pangolin-api

@@ -152,7 +152,8 @@ def workspace(tools: Toolchain, kubeconfig: Path, **extra: str) -> Iterator[Work
     project = Workspace(folder, tools, kubeconfig, extra)
     try:
         for name in SHARED:
-            (folder / name).symlink_to(ROOT / name)
+            # `make test-newest` runs in another environment than that of the checkout.
+            (folder / name).symlink_to(sys.prefix if name == ".venv" else ROOT / name)
         (folder / "stacks").mkdir()
         (folder / "state").mkdir()
         yield project
