@@ -43,7 +43,7 @@ def test_the_review_is_what_pic_prints_for_the_ingress_without_its_login(tmp_pat
         apply(publisher, SERVICE, block("yaml"))
         assert list(publisher.deploy().plan.notices) == []
         assert publisher.server.reach("admin.example.com") == "login"
-        apply(publisher, SERVICE, re.sub(r"  annotations: .*\n", "", block("yaml")))
+        apply(publisher, SERVICE, re.sub(r"  annotations:\n.*\n", "", block("yaml")))
 
         result = subprocess.run(
             [sys.executable, "-m", *shlex.split(command.removeprefix("$ "))],
