@@ -35,6 +35,10 @@ NO_KUBECONFIG = (
     "No preview ran, because this job has no kubeconfig. The report uses only the files."
     " Store the secret that the input kubeconfig names. See pic help pipelines#secrets"
 )
+NOT_POSTED = (
+    "The report is not posted. Check that this job has `pull-requests: write` among its"
+    " permissions. Even then, the job of a fork may not be allowed to write comments."
+)
 # A forge turns a secret that nobody has stored into an empty text.
 _OPTIONAL = ("PULUMI_", "AWS_", "PG", "PANGOLIN_", "PIHOLE_")
 _ASSIGNMENT = re.compile(r"([A-Z][A-Z0-9_]*)=(.*)")
@@ -261,7 +265,7 @@ def _diff_and_post(job: Job) -> int:
         return _diff(job)
     finally:
         if job.pic("comment") and (job.out / REPORT).exists():
-            print("The report is not posted. The token of a fork's job may not write comments.")
+            print(NOT_POSTED)
             print((job.out / REPORT).read_text(encoding="utf-8"))
 
 

@@ -21,6 +21,8 @@ _FOLDERS = {
     FORGEJO: (".forgejo/workflows", ".gitea/workflows", GITHUB_FOLDER),
 }
 _ABOUT_FORKS = re.compile(r" # A fork gets a token that only reads.*")
+_TO_READ_SNAPSHOT = "actions: read # to download the snapshot"
+_ABOUT_SNAPSHOT = "it plans from the file of pic-snapshot.yml, and pic-comment.yml posts its report"
 _SHORT_ACTION = re.compile(r"""^( *(?:- +)?uses: +["']?)(?=[\w-]+/)""", re.MULTILINE)
 
 
@@ -45,11 +47,15 @@ def _has_files(path: Path) -> bool:
 
 
 def adapted(text: str, forge: str) -> str:
-    """Return a workflow or an action of GitHub, so that the runner of a forge finds its actions."""
+    """Return a workflow or an action of GitHub, changed so that it works on a forge."""
     if forge not in LIKE_GITEA:
         return text
     # What a fork's job may do differs from GitHub: on Gitea, it can post its comment.
     text = _ABOUT_FORKS.sub("", text)
+    # There the job "diff" reads no snapshot, and posts its own report. Since Gitea 1.26, a job
+    # has only the permissions that it names.
+    text = text.replace(_TO_READ_SNAPSHOT, "pull-requests: write # to comment")
+    text = text.replace(_ABOUT_SNAPSHOT, "it compares the two commits, and posts its own report")
     # The server chooses where a short name leads, and Forgejo's choice has only some actions.
     return _SHORT_ACTION.sub(r"\1https://github.com/", text)
 

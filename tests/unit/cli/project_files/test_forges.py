@@ -103,6 +103,42 @@ def test_the_full_pipeline_has_only_what_can_run_and_reviews_its_own_files(forge
     assert f".{forge}/workflows/pic-*" in preview[True]["pull_request"]["paths"]
 
 
+def written_jobs():
+    """Yield each job's triggers, its permissions, and the verbs of pic that it runs."""
+    for path in workflows():
+        workflow = yaml.safe_load(path.read_text())
+        for job in workflow["jobs"].values():
+            verbs = set(re.findall(r"""(?:'verb': '|/pic" )(\w+)""", str(job["steps"])))
+            yield workflow[True], job.get("permissions", workflow["permissions"]), verbs
+
+
+@pytest.mark.parametrize("forge", ["github", *forges.LIKE_GITEA])
+@pytest.mark.parametrize("only", ["review", "schedule", None])
+def test_exactly_the_jobs_that_post_may_write_to_pull_requests(forge, only):
+    write(forge, only)
+    write(forge, only, "lab")
+    posting_verbs = {"comment", "diff"} if forge in forges.LIKE_GITEA else {"comment"}
+
+    jobs = list(written_jobs())
+
+    assert jobs
+    for _, permissions, verbs in jobs:
+        assert (permissions.get("pull-requests") == "write") == bool(verbs & posting_verbs)
+
+
+@pytest.mark.parametrize("forge", ["github", *forges.LIKE_GITEA])
+@pytest.mark.parametrize("only", ["review", None])
+def test_the_jobs_of_a_pull_request_have_only_the_permissions_that_they_use(forge, only):
+    write(forge, only)
+    needed = [{"contents": "read", "pull-requests": "write"}]
+    if not only:
+        if forge == "github":
+            needed = [{"contents": "read", "actions": "read"}]
+        needed.append({"contents": "read", "id-token": "write"})
+
+    assert [given for events, given, _ in written_jobs() if "pull_request" in events] == needed
+
+
 @pytest.mark.parametrize("only", ["schedule", None])
 def test_a_second_stack_has_its_own_secrets(only):
     write("forgejo", only)
