@@ -81,9 +81,9 @@ def approved(
         is_confirmed: Whether the last write of the host is known to be complete.
     """
     if not objects:
-        return _with_possible_rules(entry.policy)
+        return _with_possible_rules(entry.policy, entry.unmanaged.rules)
     in_force = found(objects[0])
-    set_by_pic = _with_possible_rules(entry.declared)
+    set_by_pic = _with_possible_rules(entry.declared, in_force.rules)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot
     # write (`withheld`). Those are temporary, so they do not count. But pic sets such a login only
     # in place of another one.
@@ -106,7 +106,7 @@ def approved(
     # After an unconfirmed write, a live `deny` rule may be left over, and not added on purpose.
     if Part.RULES in set_by_pic.managed and is_confirmed:
         # A denial from the dashboard counts only as long as the dashboard has it.
-        own_rules = [it for it in entry.own_rules or () if it.is_possible]
+        own_rules = [it for it in entry.own_rules or () if it in set_by_pic.rules]
         widest = replace(widest, rules=_with_denials(own_rules, in_force.rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _approved_for_takeover(in_force, widest) if objects[0].offered else widest
@@ -126,14 +126,17 @@ def _approved_for_takeover(live: AccessPolicy, remembered: AccessPolicy) -> Acce
     return replace(remembered.taking(live, [Part.RULES] if has_rules else []), blocked=blocked)
 
 
-def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:
-    """Return a policy without the rules that can match no visitor, such as an unknown country.
+def _with_possible_rules(policy: AccessPolicy, seen: Sequence[AccessRule]) -> AccessPolicy:
+    """Return a policy without pic's own invalid rules, which earlier releases accepted.
 
-    Earlier releases accepted such rules. Rules that pic does not manage are left alone.
+    A `deny` that pic has `seen` in Pangolin stays, because Pangolin may understand more values than
+    pic does. Rules that pic does not manage are left alone.
     """
     if Part.RULES not in policy.managed:
         return policy
-    return replace(policy, rules=tuple(rule for rule in policy.rules if rule.is_possible))
+    denials = [rule for rule in seen if rule.action == DENY]
+    rules = tuple(rule for rule in policy.rules if rule.is_possible or rule in denials)
+    return replace(policy, rules=rules)
 
 
 def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
@@ -141,7 +144,7 @@ def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tupl
     rules = list(own)
     position = 0
     for rule in live:
-        if rule not in rules and rule.action == DENY and rule.is_possible:
+        if rule not in rules and rule.action == DENY:
             rules.insert(position, rule)
         # The next added rule belongs after this one, as it does in the live list.
         if rule in rules:
