@@ -2,11 +2,17 @@
 
 import json
 import os
+import subprocess
 from collections.abc import Mapping
+from functools import cache
 from pathlib import Path
 
 from pic.backend import stores
 from pic.settings import project_file
+
+# With PULUMI_CREDENTIAL_STORE, the file of the login has this key, and only the CLI can read it.
+_ENCRYPTED = "$pulumiSecureStore"
+_WHOAMI_SECONDS = 30
 
 
 def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
@@ -18,19 +24,55 @@ def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     url = (
         environment.get("PULUMI_BACKEND_URL")
         or project_file.backend(root)
-        or _of_login(environment)
+        or _of_login(root, environment)
     )
     return stores.absolute(url, root)
 
 
-def _of_login(environment: Mapping[str, str]) -> str:
+def has_encrypted_login(environment: Mapping[str, str]) -> bool:
+    """Say whether the login is encrypted. Then it may have a backend that pic cannot find out."""
+    return _ENCRYPTED in _read_login(environment)
+
+
+def _of_login(root: Path, environment: Mapping[str, str]) -> str:
+    login = _read_login(environment)
+    if _ENCRYPTED in login:
+        return _ask_cli(root, frozenset(environment.items()), str(login))
+    return str(login.get("current") or "")
+
+
+def _read_login(environment: Mapping[str, str]) -> Mapping[str, object]:
     folder = (
         environment.get("PULUMI_CREDENTIALS_PATH")
         or environment.get("PULUMI_HOME")
         or Path(environment.get("HOME") or Path.home(), ".pulumi")
     )
     try:
-        content = Path(folder, "credentials.json").read_text(encoding="utf-8")
-        return str(json.loads(content)["current"] or "")
-    except (OSError, ValueError, KeyError, TypeError):
+        login = json.loads(Path(folder, "credentials.json").read_text(encoding="utf-8"))
+    except (OSError, ValueError):
+        return {}
+    return login if isinstance(login, dict) else {}
+
+
+@cache
+def _ask_cli(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> str:
+    """Return the backend that the CLI names; empty if it fails. A new `_login` asks again."""
+    from pic.backend import installation  # noqa: PLC0415 - few runs need it
+
+    environment = dict(variables, PULUMI_SKIP_UPDATE_CHECK="true")
+    cli = installation.find_cli(environment)
+    if not cli:
+        return ""
+    try:
+        answer = subprocess.run(  # noqa: S603 - the installed CLI, without a shell
+            [cli, "whoami", "--json", "--non-interactive"],
+            cwd=root,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            check=True,
+            timeout=_WHOAMI_SECONDS,
+        )
+        return str(json.loads(answer.stdout)["url"] or "")
+    except (OSError, subprocess.SubprocessError, ValueError, KeyError, TypeError):
         return ""

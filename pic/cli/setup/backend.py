@@ -46,7 +46,8 @@ def choose(
         SettingsError: The URL cannot go into the project.
     """
     url = named
-    if not url and not is_configured(root, environment):
+    # A URL in the project would override a login that is only unreadable, as with a locked keyring.
+    if not (url or is_configured(root, environment) or location.has_encrypted_login(environment)):
         # A pipeline cannot use a folder, so none is offered.
         url = checked(ask, URL_QUESTION, _url_problem) if has_pipeline else _offer(root, ask)
     if not url:
@@ -121,7 +122,12 @@ def record(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]
 
 def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
     """Yield what the user must know about the backend that is now in force."""
-    if has_pipeline and not is_configured(root, environment):
+    if not is_configured(root, environment) and location.has_encrypted_login(environment):
+        yield (
+            "Your Pulumi login is encrypted, and pic could not find out its state backend. Run"
+            " pulumi whoami to see why, or repeat this command with --backend URL"
+        )
+    elif has_pipeline and not is_configured(root, environment):
         yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_shared()}"
     elif not is_configured(root, environment):
         yield (

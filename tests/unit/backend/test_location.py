@@ -46,3 +46,24 @@ def test_the_login_of_a_user_is_in_the_home_folder(tmp_path: Path) -> None:
     (tmp_path / ".pulumi" / "credentials.json").write_text('{"current": "file:///login"}')
 
     assert backend_url(tmp_path, {"HOME": str(tmp_path)}) == "file:///login"
+
+
+def encrypted_login(folder: Path, script: str) -> dict[str, str]:
+    (folder / "credentials.json").write_text('{"$pulumiSecureStore": 1, "data": "AAAA"}')
+    (folder / "pulumi").write_text(f'#!/bin/sh\necho "$@" >> calls\n{script}\n')
+    (folder / "pulumi").chmod(0o755)
+    return {"PULUMI_HOME": str(folder), "PATH": str(folder)}
+
+
+def test_the_cli_is_asked_once_for_an_encrypted_login(tmp_path: Path) -> None:
+    login = encrypted_login(tmp_path, """echo '{"user": "ann", "url": "file://shared"}'""")
+
+    assert backend_url(tmp_path, {**login, "PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
+    assert backend_url(tmp_path, login) == f"file://{tmp_path}/shared"
+    assert backend_url(tmp_path, login) == f"file://{tmp_path}/shared"
+    assert (tmp_path / "calls").read_text() == "whoami --json --non-interactive\n"
+
+
+@pytest.mark.parametrize("script", ["exit 1", "echo ann", "echo []", "echo {}"])
+def test_a_login_that_the_cli_cannot_open_names_no_backend(tmp_path: Path, script: str) -> None:
+    assert backend_url(tmp_path, encrypted_login(tmp_path, script)) == ""

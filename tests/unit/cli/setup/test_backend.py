@@ -36,6 +36,14 @@ def test_a_pipeline_is_neither_offered_nor_advised_a_folder(tmp_path: Path) -> N
     assert backend.IN_FOLDER not in advice
 
 
+def test_the_folder_does_not_replace_a_login_that_pic_cannot_read(tmp_path: Path) -> None:
+    (tmp_path / "credentials.json").write_text('{"$pulumiSecureStore": 1}')
+    without_cli = {"PULUMI_HOME": str(tmp_path), "PATH": str(tmp_path)}
+
+    assert choose(tmp_path, "", **without_cli) == ""
+    assert says(list(backend.advice(tmp_path, without_cli, has_pipeline=False)), "pulumi whoami")
+
+
 def test_a_bad_answer_is_asked_again(tmp_path: Path) -> None:
     assert choose(tmp_path, "yse", "s4://b", "n", "bucket", "s3://b") == "s3://b"
 
