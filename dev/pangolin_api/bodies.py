@@ -134,7 +134,7 @@ def target(version: Version, *, is_update: bool) -> Fields:
 
 def rule(version: Version) -> Fields:
     """Return the body of a new rule."""
-    added = [(V1_22, "COUNTRY_IS_NOT"), (V1_27, "METHOD")]
+    added = [(V1_22, "COUNTRY_IS_NOT"), (V1_24, "METHOD")]
     newer = (match for first, match in added if version >= first)
     matches = ("CIDR", "IP", "PATH", "COUNTRY", "ASN", "REGION", *newer)
     return {

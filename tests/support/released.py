@@ -48,7 +48,7 @@ CLOSED_STACK = "closed-pangolin-api"
 
 def pangolin_for(stack: str) -> Pangolin:
     """Return the Pangolin on which a recording began. Its writes name these rows by their ids."""
-    # Only one stack has the rule `method`, which needs Pangolin 1.27.
+    # Only one stack has the rule `method`, which needs Pangolin 1.24 or newer.
     pangolin = Pangolin(version=V1_27 if stack == CLOSED_STACK else V1_22)
     store = pangolin.store
     store.domains.clear()
