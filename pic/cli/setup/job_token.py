@@ -11,6 +11,7 @@ from pic.cluster import listing
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ClusterAccess, Transport
 from pic.cluster.review_access import is_allowed
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.permissions import Permission
 from pic.snapshot.loose import word
@@ -57,8 +58,9 @@ def prove(as_job: Transport, granted: Sequence[Permission], pause: Pause = time.
         if not (problem := _problem(as_job, granted)):
             return
     raise ClusterError(
-        f"the job's token does not work: {problem}. If your kubeconfig leads to a proxy with its"
-        " own login, such as Rancher, use one that leads to the API server itself"
+        f"the job's token does not work: {problem}. Your kubeconfig may lead to a proxy with its"
+        " own login, such as Rancher, Omni or GKE's DNS endpoint. Use one that leads to the API"
+        f" server itself, or see {wording.command('help')} run-on-a-schedule#a-proxy-with-a-login"
     )
 
 
