@@ -40,11 +40,13 @@ try: $(TRY)/.ready ## Shows what pic would expose for example files; MANIFESTS=F
 setup: $(VENV)/.ready ## Creates .venv with the pinned packages
 
 $(VENV)/.ready: requirements-dev.txt pyproject.toml
-	@echo "setup: installing the pinned packages into $(VENV)"
-	@$(PYTHON) -c 'import sys; sys.exit("setup: Python 3.11 or newer is needed, but this is " + sys.version.split()[0] + ": choose another with make PYTHON=…") if sys.version_info < (3, 11) else None'
-	@test -x $(PY) || $(PYTHON) -m venv $(VENV)
-	@dev/install.sh $(VENV) --require-hashes -r requirements-dev.txt
-	@dev/install.sh $(VENV) --no-build-isolation --editable .
+$(TRY)/.ready: requirements.txt
+$(PUBLISHING)/.ready: dev/publishing.txt
+$(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
+	@dev/venv.sh $(@D) $(PYTHON)
+	@echo "setup: installing $(filter %.txt,$^) into $(@D)"
+	@dev/install.sh $(@D) --require-hashes -r $(filter %.txt,$^)
+	@$(if $(filter pyproject.toml,$^),dev/install.sh $(@D) --no-build-isolation --editable .)
 	@touch $@
 
 test: setup ## Runs the quick tests that need only Python
@@ -149,14 +151,6 @@ wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist
 	@rm -rf dist
 	@$(PUBLISHING)/bin/python -m build --no-isolation
 	@$(PUBLISHING)/bin/twine check --strict dist/*
-
-$(PUBLISHING)/.ready: dev/publishing.txt
-$(TRY)/.ready: requirements.txt
-$(PUBLISHING)/.ready $(TRY)/.ready:
-	@echo "installing $^ into $(@D)"
-	@test -x $(@D)/bin/python || $(PYTHON) -m venv $(@D)
-	@dev/install.sh $(@D) --require-hashes -r $^
-	@touch $@
 
 image: setup ## Builds the image with buildah, as root; ARGS="--tag TAG"
 	@$(PY) -m dev.image $(ARGS)
