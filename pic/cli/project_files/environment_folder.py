@@ -14,6 +14,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from pic.cli import naming
+from pic.core import wording
 from pic.core.version import installed_version
 
 NAME = ".venv"
@@ -23,11 +24,17 @@ _WHERE = "import importlib.util as it; print(it.find_spec('pic').submodule_searc
 
 def create(root: Path) -> Iterator[str]:
     """Make the folder unless the project has one, and yield what was done."""
-    # Pulumi runs `python -m pip list` there, and an environment of uv has no pip. Without the
-    # folder, Pulumi builds its own from requirements.txt.
-    if sys.prefix != sys.base_prefix and find_spec("pip") and not os.path.lexists(root / NAME):
-        _make(root / NAME)
-        yield f"created {NAME}, so that a plain pulumi up finds pic"
+    if sys.prefix == sys.base_prefix or os.path.lexists(root / NAME):
+        return
+    if not (find_spec("pip") or find_spec("ensurepip")):
+        yield (
+            f"did not create {NAME}, which a plain pulumi up needs, because this Python has neither"
+            " pip nor ensurepip. On Debian and Ubuntu, install the package python3-venv. Then run"
+            f" {wording.for_stack('init')} again"
+        )
+        return
+    _make(root / NAME)
+    yield f"created {NAME}, so that a plain pulumi up finds pic"
 
 
 def repair(root: Path) -> Iterator[str]:
@@ -77,6 +84,9 @@ def _make(folder: Path) -> None:
     }
     try:
         venv.create(folder, symlinks=True)
+        # Pulumi runs `python -m pip list` there, and an environment of uv has no pip to share.
+        if not find_spec("pip"):
+            _install_pip(folder)
         # A repository that had a .gitignore keeps it, and that file may not name this folder.
         (folder / ".gitignore").write_text("*\n", encoding="ascii")
         packages = Path(sysconfig.get_path("purelib", "venv", own))
@@ -88,3 +98,18 @@ def _make(folder: Path) -> None:
         # Pulumi would take half a folder for a whole one.
         shutil.rmtree(folder, ignore_errors=True)
         raise
+
+
+def _install_pip(folder: Path) -> None:
+    # venv's own `with_pip` hides the reason of a failure, and on Debian it ends the process.
+    answer = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
+        [folder / "bin" / "python", "-I", "-m", "ensurepip", "--default-pip"],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        errors="replace",
+        check=False,
+    )
+    if answer.returncode:
+        reason = answer.stderr.strip().rpartition("\n")[2]
+        raise OSError(None, f"ensurepip failed: {reason}", str(folder))

@@ -13,6 +13,7 @@ from pic.cli.project_files import environment_folder, scaffold, wheel
 from pic.core.errors import SettingsError
 from pic.core.origin import DISTRIBUTION, Origin
 from tests.support.command_line import OS_ERRORS, lines_with
+from tests.support.pulumi_machine import script
 from tests.support.wording import says
 
 
@@ -45,12 +46,32 @@ def test_no_file_is_overwritten_and_no_link_is_followed(tmp_path: Path) -> None:
     assert not (tmp_path / "elsewhere").exists()
 
 
-def test_an_environment_without_pip_is_not_used(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+@pytest.mark.slow
+def test_without_a_pip_to_share_the_environment_gets_its_own(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(environment_folder, "find_spec", lambda name: name != "pip")
+
+    list(scaffold.write(tmp_path))
+
+    assert list(tmp_path.glob(".venv/lib/*/site-packages/pip/__main__.py"))
+    assert runs_pic(tmp_path)
+
+
+def test_a_failed_installation_of_pip_gives_its_reason(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(environment_folder, "find_spec", lambda name: name != "pip")
+    failing = "echo disk full >&2; exit 1"
+    monkeypatch.setattr("venv.create", lambda folder, **_: script(folder / "bin/python", failing))
+
+    with pytest.raises(SettingsError) as raised:
+        list(scaffold.write(tmp_path))
+
+    assert says(raised.value, ".venv", "disk full")
+    assert not (tmp_path / ".venv").exists()
+
+
+def test_a_python_that_cannot_install_pip_is_named(tmp_path, monkeypatch) -> None:
     monkeypatch.setattr(environment_folder, "find_spec", lambda _: None)
 
-    assert says(lines_on("requirements.txt", tmp_path), "requirements.txt")
+    assert says(lines_on(".venv", tmp_path), "ensurepip", "python3-venv")
     assert not os.path.lexists(tmp_path / ".venv")
 
 
