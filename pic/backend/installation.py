@@ -76,13 +76,25 @@ def install_cli(environment: Mapping[str, str]) -> str:
     try:
         return automation.PulumiCommand.install(root=str(root)).command
     except (OSError, HTTPException, subprocess.SubprocessError) as error:
-        printed = getattr(error, "output", None) or b""
-        reason = printed.decode(errors="replace").strip().rpartition("\n")[2] or error
+        reason = find_installer_reason(getattr(error, "output", None) or b"") or error
         raise EngineError(
             f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl. Run"
             f" {wording.command('init')} --install-pulumi again, or put a Pulumi CLI on PATH:"
             " https://www.pulumi.com/docs/install/"
         ) from error
+
+
+def find_installer_reason(output: bytes) -> str:
+    """Return the errors in the output of Pulumi's install script, on one line."""
+    text = re.sub(r"\x1b\[[\d;]*m", "", output.decode(errors="replace"))
+    # The script ends each failure with the same apology.
+    text = text.partition("We're sorry, but it looks like something")[0]
+    # Each step begins with such a line. An earlier one may have failed without harm.
+    last_step = re.split(r"(?m)^\+ .*", text)[-1]
+    # The error of curl stands between its progress meter and general advice.
+    if curl_error := re.search(r"curl: [^\r\n]*", last_step):
+        return curl_error[0]
+    return " ".join(last_step.split())
 
 
 def install_plugin(cli: str, environment: Mapping[str, str]) -> None:

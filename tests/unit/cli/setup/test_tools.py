@@ -79,3 +79,22 @@ def test_a_failed_plugin_has_a_reason_and_a_remedy(environment) -> None:
         list(tools.provide(environment, pytest.fail, agreed=True))
 
     assert says(raised.value, "no route", "--file", varying=VARYING)
+
+
+@pytest.mark.parametrize(
+    ("step", "reason"),
+    [
+        ("install: 290: curl: not found\nerror: failed to download", "curl: not found"),
+        ("  % Total\n\r  0  0 --:--:--  0curl: (6) no host\nerror: failed", "curl: (6) no host"),
+        ("curl: (22) 404\n\x1b[37;1m+ Extracting\x1b[0m\ntar: disk full", "tar: disk full"),
+    ],
+    ids=["no curl", "no network", "after the second address"],
+)
+def test_the_reason_is_not_the_apology_of_the_installer(environment, answers, step, reason) -> None:
+    apology = "\x1b[31;1mWe're sorry, but it looks like something went wrong.\nJoin us\x1b[0m"
+    answers.append(f"#!/bin/sh\ncat <<END\n+ Downloading\n{step}\n{apology}\nEND\nexit 1")
+
+    with pytest.raises(EngineError) as raised:
+        list(tools.provide(environment, pytest.fail, agreed=True))
+
+    assert says(raised.value, f": {reason}.")
