@@ -15,6 +15,8 @@ from xdist.remote import Producer
 from xdist.scheduler import LoadScopeScheduling
 
 from pic.core import private_folder, wording
+from pic.core.supervisor import PS
+from tests.support.installed import MISSING, skip_without
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
@@ -125,12 +127,26 @@ def _runtime_folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 
 @pytest.fixture(scope="session")
 def macos(tmp_path_factory: pytest.TempPathFactory) -> System:
+    with skip_without([PS]):  # without /proc, pic lists processes with that program
+        Path(PS).stat()
     return simulate("darwin", tmp_path_factory.mktemp("system"))
 
 
 @pytest.fixture(scope="session")
 def windows(tmp_path_factory: pytest.TempPathFactory) -> System:
     return simulate("win32", tmp_path_factory.mktemp("system"))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_setup() -> Generator[None]:
+    with skip_without(MISSING):
+        return (yield)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call() -> Generator[None]:
+    with skip_without(MISSING):
+        return (yield)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -1,6 +1,5 @@
 """Generates certificates as Pi-hole does: an authority, and a leaf for `pi.hole` only."""
 
-import shutil
 import ssl
 import subprocess
 from pathlib import Path
@@ -41,9 +40,11 @@ def context(folder: Path) -> ssl.SSLContext:
 
 
 def _openssl(*arguments: str) -> None:
-    program = shutil.which("openssl")
-    if program is None:
-        raise PiHoleError("TLS needs the program openssl, which is not on PATH")
-    result = subprocess.run([program, *arguments], check=False, capture_output=True, text=True)
+    try:
+        result = subprocess.run(
+            ["openssl", *arguments], check=False, capture_output=True, text=True
+        )
+    except FileNotFoundError as error:
+        raise PiHoleError("TLS needs the program openssl, which is not on PATH") from error
     if result.returncode != 0:
         raise PiHoleError(f"openssl {arguments[0]} failed: {result.stderr.strip()}")

@@ -1,12 +1,17 @@
-"""Gives a test a program that `make servers` installs."""
+"""Gives a test a program that `make servers` installs, and skips one whose program is missing."""
 
 import os
+import shutil
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
 from dev.programs import Program
 from dev.toolchain.context import Context
+
+# Most machines have these, so tests start them without asking. This runs before any changes PATH.
+MISSING = [name for name in ("git", "openssl", "unshare") if not shutil.which(name)]
 
 
 def required(program: Program) -> Path:
@@ -16,3 +21,16 @@ def required(program: Program) -> Path:
         end = pytest.fail if os.environ.get("PIC_NEEDS_PROGRAMS") else pytest.skip
         end(f"no {program.name}: put it on PATH, or run `make servers` with micromamba")
     return path
+
+
+@contextmanager
+def skip_without(missing):
+    """Skip a test that tries to start one of these programs. Under `make ci` it fails."""
+    try:
+        yield
+    except Exception as error:
+        cause = error.__cause__ or error
+        is_missing = isinstance(cause, FileNotFoundError) and cause.filename in missing
+        if is_missing and not os.environ.get("PIC_NEEDS_PROGRAMS"):
+            pytest.skip(f"this machine has no {cause.filename}")
+        raise
