@@ -20,6 +20,7 @@ from dev.demo_steps import DemoError, Steps, say
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.pangolin_api.visitors import STATUS
+from dev.toolchain.choice import resolve_for_demo
 from dev.toolchain.context import Context
 from dev.workspace import ROOT, workspace
 from pic.targets.pangolin_api.client.connection import KEY
@@ -28,7 +29,7 @@ ADMIN, SHOP = "admin.example.com", "shop.example.com"
 ROLES = "pangolin.ingress.k8s.io/sso-roles"
 ANSWERS = {"open": "the application", "login": "a redirect to Pangolin's login"}
 COLUMNS = "custom-columns=NAME:.metadata.name,HOST:.spec.name,LOGIN:.spec.httpConfig.sso"
-EXPECTED_ERRORS = (AssertionError, ControlPlaneError, DemoError, toolchain.ToolchainError)
+EXPECTED_ERRORS = (AssertionError, ControlPlaneError, DemoError, OSError, toolchain.ToolchainError)
 # The lines that Pulumi prints below this title are pic's.
 _DIAGNOSTICS = re.compile(r"^Diagnostics:\n.*\n((?:(?: .*)?\n)*)", re.MULTILINE)
 
@@ -102,7 +103,7 @@ class Demo(Steps):
 def run() -> None:
     """Start everything, run the steps, and remove everything."""
     os.chdir(ROOT)
-    tools = toolchain.resolve(context=Context(echo=_unless_found))
+    tools = resolve_for_demo(Context(echo=_unless_found))
     with ExitStack() as stack:
         plane = stack.enter_context(ControlPlane(crds="targets", binaries=tools.controlplane))
         pangolin = stack.enter_context(Pangolin())
@@ -122,8 +123,8 @@ def run() -> None:
 
 
 def _unless_found(line: str) -> None:
-    """Print the progress of a download or a build, but not where a program was found."""
-    if " (from " not in line and ": skipped " not in line:
+    """Print how a download or a build goes or why it fails, but not the search for a program."""
+    if " (from " not in line and ": skipped path: " not in line:
         print(line, file=sys.stderr, flush=True)
 
 

@@ -5,18 +5,23 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TypeVar, assert_never
 
-from dev.toolchain import kubernetes, ways
+from dev.toolchain import conda, envtest, golang, kubernetes, ways
 from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.model import ControlPlaneBinaries, Echo, Engine, Toolchain
+from dev.toolchain.parts import CONTROLPLANE
 from dev.toolchain.ways import Way
 
 _FORCE = "PIC_TOOLCHAIN"
 _Tool = TypeVar("_Tool")
-_CONTROL_PLANES: tuple[tuple[str, Callable[[Context], ControlPlaneBinaries | None]], ...] = (
+_Sources = tuple[tuple[str, Callable[[Context], _Tool | None]], ...]
+_AT_HAND: _Sources[ControlPlaneBinaries] = (
     ("path", kubernetes.on_path),
     ("conda-forge", kubernetes.installed),
     ("modules", kubernetes.built),
+)
+_CONTROL_PLANES: _Sources[ControlPlaneBinaries] = (
+    *_AT_HAND,
     ("conda-forge", kubernetes.from_conda),
     ("modules", kubernetes.from_modules),
 )
@@ -30,6 +35,29 @@ def resolve(echo: Echo = print, context: Context | None = None) -> Toolchain:
     """
     context = context or Context(echo=echo)
     return Toolchain(resolve_engine(context), resolve_controlplane(context=context))
+
+
+def resolve_for_demo(context: Context) -> Toolchain:
+    """Return a toolchain whose control plane may lack the controller manager.
+
+    Raises:
+        ToolchainError: A part can be neither found nor built.
+    """
+    if context.environ.get(kubernetes.ASSETS):
+        binaries = resolve_controlplane(context=context)
+        return Toolchain(resolve_engine(context), binaries)
+    # The last two only look for their program. So a machine that can get no control plane learns
+    # that before Pulumi's download, and one that can get no Pulumi before a long installation.
+    sources: _Sources[object] = (
+        *_AT_HAND,
+        ("download", envtest.download),
+        ("conda-forge", conda.find_installer),
+        ("modules", lambda context: golang.find(context, CONTROLPLANE)),
+    )
+    found, _ = _first(context, "control plane", sources)
+    if isinstance(found, ControlPlaneBinaries):
+        return Toolchain(resolve_engine(context), found)
+    return resolve(context=context)
 
 
 def resolve_optimised() -> Toolchain:

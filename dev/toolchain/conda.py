@@ -31,11 +31,7 @@ def install(context: Context, packages: Sequence[str]) -> Path:
     """
     if folder := installed(context, packages):
         return folder
-    installer = next(filter(None, map(context.which, _INSTALLERS)), None)
-    if installer is None:
-        raise ToolchainError(
-            "no micromamba, mamba or conda on PATH: to install one is the quickest way"
-        )
+    installer = find_installer(context)
     root, what = _root(context, packages), " ".join(packages)
     with one_at_a_time(root, what, context.echo):
         if not (root / _COMPLETE).exists():
@@ -43,6 +39,20 @@ def install(context: Context, packages: Sequence[str]) -> Path:
             _create(context, installer, root, packages)
             (root / _COMPLETE).touch()
     return root / "env" / "bin"
+
+
+def find_installer(context: Context) -> Path:
+    """Return the first installer on PATH.
+
+    Raises:
+        ToolchainError: There is none.
+    """
+    installer = next(filter(None, map(context.which, _INSTALLERS)), None)
+    if installer is None:
+        raise ToolchainError(
+            "no micromamba, mamba or conda on PATH: to install one is the quickest way"
+        )
+    return installer
 
 
 def _create(context: Context, installer: Path, root: Path, packages: Sequence[str]) -> None:

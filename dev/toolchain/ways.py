@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 from enum import Enum
 from pathlib import Path
@@ -98,11 +99,25 @@ def download(context: Context) -> Engine:
     root = _root(context)
     with one_at_a_time(root, "download", context.echo):
         if not (root / _COMPLETE).exists():
+            require_download_programs(context)
+            # The SDK would take a CLI without its language host for a whole installation.
+            shutil.rmtree(root / "bin", ignore_errors=True)
+            context.echo(f"pulumi: downloading the CLI and its plugin into {context.cache}")
             _download(context, "pulumi", [context.python, _INSTALL, root, versions.PULUMI])
             _download(context, "kubernetes plugin", [root / "bin" / "pulumi", *_PLUGIN_INSTALL])
             _with_language_host(root / "bin" / "pulumi")
             (root / _COMPLETE).touch()
     return Engine(root / "bin", root / "home")
+
+
+def require_download_programs(context: Context) -> None:
+    """Check what any download needs, so that the first does not run if the second cannot.
+
+    Raises:
+        ToolchainError: A program is missing.
+    """
+    if missing := [name for name in ("curl", "tar", "gzip") if context.which(name) is None]:
+        raise ToolchainError(f"no {', '.join(missing)} on PATH, which the downloads need")
 
 
 def _download(context: Context, what: str, command: list[str | Path]) -> None:

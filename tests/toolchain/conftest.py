@@ -41,6 +41,8 @@ class Machine:
 
     def __post_init__(self) -> None:
         (self.root / "path").mkdir()
+        for name in ("curl", "tar", "gzip"):
+            self.program(name, "exit 1")
         self.environ |= {
             "PATH": str(self.root / "path"),
             "HOME": str(self.root / "home"),

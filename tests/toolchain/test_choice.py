@@ -147,7 +147,8 @@ def test_after_a_failed_download_the_modules_are_built(machine: Machine) -> None
 
     engine = resolve_engine(machine.context())
 
-    assert machine.lines[:2] == [NO_PULUMI, NO_NETWORK]
+    attempt = f"pulumi: downloading the CLI and its plugin into {machine.root}/cache"
+    assert machine.lines[:3] == [NO_PULUMI, attempt, NO_NETWORK]
     assert machine.lines[-1] == f"pulumi: {engine.bin} (from modules)"
 
 
