@@ -43,8 +43,8 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 $(TRY)/.ready: requirements.txt
 $(PUBLISHING)/.ready: dev/publishing.txt
 $(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
-	@dev/venv.sh $(@D) $(PYTHON)
 	@echo "setup: installing $(filter %.txt,$^) into $(@D)"
+	@dev/venv.sh $(@D) $(PYTHON)
 	@dev/install.sh $(@D) --require-hashes -r $(filter %.txt,$^)
 	@$(if $(filter pyproject.toml,$^),dev/install.sh $(@D) --no-build-isolation --editable .)
 	@touch $@
