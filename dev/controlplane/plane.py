@@ -206,6 +206,9 @@ class ControlPlane:
 
     def _start_apiserver(self) -> None:
         options = flags.apiserver(self._dir, self._port.number, self._etcd_port.number)
+        if self._tools().controller_manager is None:
+            # Pulumi deletes in the foreground, and would wait for the garbage collector for ever.
+            options = {**options, "enable-garbage-collector": "false"}
         self._spawn("kube-apiserver", self._tools().apiserver, options)
 
     def _restart_controller_manager(self) -> None:
