@@ -58,8 +58,12 @@ def review(root: Path, stack: str, forge: str) -> Iterator[str]:
             f" renders {entry} with it. If Flux starts at another folder, change --path"
         )
     yield (
-        "The review reads every manifest in this repository, and needs no secret. To name folders,"
-        " a renderer or the chart's values, change the flags of diff in the workflow"
+        "The review needs no secret. It reads this whole repository, and lists changes of other"
+        " files, such as application code, as not reviewed"
+    )
+    yield (
+        "To read only the folders with manifests, name them in the workflow, as in"
+        " --manifests deploy charts. Other flags there can name a renderer or the chart's values"
     )
     if forge == "gitlab":
         yield (
