@@ -8,6 +8,7 @@ itself. A deployment accepts a row of the head only if it computes the same fact
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import takewhile
 
 from pic.forge import earlier_comments, inert
@@ -148,7 +149,9 @@ def shows(text: str, stack: str, commit: str, held: Held) -> bool:
     if not head.startswith(_opening(stack, commit)):
         return earlier_comments.shows(head.removeprefix(marker(stack)), commit, held)
     rows = head.partition(_TABLE)[2].split("\n")
-    return (held.digest, markdown.facts(change_rows.of_held(held))) in _offered(rows)
+    # Up to release 0.5, a row named only the added members, and not the lists.
+    forms = map(change_rows.of_held, (held, replace(held, member_lists=())))
+    return any((held.digest, markdown.facts(row)) in _offered(rows) for row in forms)
 
 
 def named(text: str) -> set[str]:

@@ -82,8 +82,8 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
 
 
 def _stored(fields: list[tuple[str, object]]) -> Json:
-    """Return the fields of a dataclass without `HostProblem.repeats`, which no reader needs."""
-    return {name: value for name, value in fields if name != "repeats"}
+    """Return the fields of a dataclass without those that no reader needs."""
+    return {name: value for name, value in fields if name not in ("repeats", "member_lists")}
 
 
 def load(content: bytes) -> Status:

@@ -508,6 +508,7 @@ def _as_held(change: GuardedChange, digest: str) -> Held:
         meanwhile=change.meanwhile,
         is_withheld=change.is_withheld,
         opens=change.opens,
+        member_lists=change.member_lists,
         only_drops_paths=change.only_drops_paths,
     )
 

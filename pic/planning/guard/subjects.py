@@ -411,6 +411,7 @@ class GuardedChange:
             the usual words for the verdict apply.
         is_withheld: Whether the host is blocked or unpublished during the hold.
         opens: Whether the change would make the host public.
+        member_lists: The roles, users or addresses before and after, if it only adds to those.
     """
 
     verdict: Verdict
@@ -435,6 +436,7 @@ class GuardedChange:
     meanwhile: str = ""
     is_withheld: bool = False
     opens: bool = False
+    member_lists: tuple[str, ...] = ()
 
     @property
     def is_about_access(self) -> bool:

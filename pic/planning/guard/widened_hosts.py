@@ -403,7 +403,25 @@ class _WidenedHost:
             difference_0_2=difference_0_2,
             parts=parts,
             meanwhile=meanwhile,
+            member_lists=_describe_member_lists(found, self.host.approved, self.wanted),
         )
+
+
+def _describe_member_lists(
+    found: Sequence[Widening], before: AccessPolicy, after: AccessPolicy
+) -> tuple[str, ...]:
+    """Return the old and the new lists, such as `roles: Devs`; nothing if they do not say all."""
+    parts = dict.fromkeys(widening.part for widening in found)
+    if before.private != after.private or before.sso != after.sso:
+        return ()
+    if any(part not in (*MEMBERS, Part.EMAILS) or before.unread(part) for part in parts):
+        return ()
+
+    def describe_list(policy: AccessPolicy, part: Part) -> str:
+        members = ", ".join(sorted(getattr(policy, part) or ()))
+        return f"{_STAYS[part]}: {members or 'none'}"
+
+    return tuple("; ".join(describe_list(side, part) for part in parts) for side in (before, after))
 
 
 def _waiting_rules_note(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> str:

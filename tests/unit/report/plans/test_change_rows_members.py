@@ -1,0 +1,58 @@
+"""The table shows the old and the new list for an added role, user or address."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.forge import offer
+from pic.model.notices import Held, Verdict
+from pic.report.layout import markup
+from pic.report.plans import change_rows, markdown
+from tests.support.commits import ingress
+from tests.support.fakes import run_pic
+from tests.support.reviews import write
+
+WITHOUT_LISTS = Held("a.example.com", Verdict.WEAKENED, "a", "roles", "role B added", "", "0" * 16)
+HELD = replace(WITHOUT_LISTS, member_lists=("roles: A", "roles: A, B"))
+LONG = replace(HELD, member_lists=("roles: A", f"roles: {'A, ' * 100}B"))
+
+
+@pytest.fixture(autouse=True)
+def root(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("key", "noun", "old", "new"),
+    [
+        ("sso_roles", "roles", "Member", "Member, Ops"),
+        ("sso_roles", "roles", "Member", "Ops"),
+        ("sso_users", "users", "ann", "ann, bob"),
+        ("whitelist_emails", "whitelist", "a@example.com", "a@example.com, b@example.com"),
+    ],
+)
+def test_the_table_has_both_lists(capsys, key, noun, old, new):
+    write("base", {"a.yaml": [ingress("a", **{key: old})]})
+    write("branch", {"a.yaml": [ingress("a", **{key: new})]})
+
+    flags = "--offline", "--base=base", "--manifests=branch", "--output=markdown"
+    _, out, _ = run_pic(capsys, "diff", *flags)
+
+    assert f"| {noun}: {old} | {noun}: {new} |" in out.replace("`", "")
+
+
+@pytest.mark.parametrize(
+    ("shown", "held", "is_accepted"),
+    [
+        (HELD, HELD, True),
+        (WITHOUT_LISTS, HELD, True),
+        (LONG, LONG, True),
+        (replace(HELD, member_lists=("roles: A", "roles: A")), HELD, False),
+    ],
+    ids=["lists", "earlier release", "long list", "forged"],
+)
+def test_a_row_is_approved_only_if_it_shows_the_new_member(shown, held, is_accepted):
+    row = markup.row([*markdown.facts(change_rows.of_held(shown)), "Why."])
+    comment = offer.comment("prod", "abc", f"### Review\n\n{markdown.HEADER}\n{row}\n")
+
+    assert offer.shows(comment, "prod", "abc", held) is is_accepted
