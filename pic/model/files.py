@@ -7,7 +7,7 @@ cannot see as `Unrendered`.
 """
 
 import shlex
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import field
 from enum import IntEnum, StrEnum
 
@@ -18,6 +18,7 @@ from pic.model.unused import Unused
 
 FILE = "File"
 RENDER_COMMAND = Ref("Flag", "", "--render-command")
+Bodies = Sequence[Mapping[str, object]]
 
 
 @frozen
@@ -183,6 +184,8 @@ class FilesRead:
         excluded: The number of files that `--exclude` left out.
         skipped: What `--skip-broken` left out.
         assumed: The number of objects that name no namespace, and for which the user named none.
+        guessed: The objects whose namespace is a guess, each with its forms on both sides.
+        namesakes: Those of them that pic cannot tell from another object of the same name.
         classes: The number of Ingresses by class, where an empty name stands for no class.
         kustomizations: The folders with a kustomization that nothing has rendered.
         routes: The number of HTTPRoutes, whether pic reads them or not.
@@ -216,6 +219,8 @@ class FilesRead:
     excluded: int = 0
     skipped: tuple[SkippedFile, ...] = ()
     assumed: int = 0
+    guessed: Mapping[Ref, Bodies] = field(default_factory=dict, repr=False, compare=False)
+    namesakes: frozenset[Ref] = frozenset()
     classes: Mapping[str, int] = field(default_factory=dict)
     kustomizations: tuple[str, ...] = ()
     routes: int = 0
@@ -238,7 +243,7 @@ class FilesRead:
     unquoted: tuple[tuple[Ref, str], ...] = ()
     compared: bool = False
     absent: frozenset[Ref] = frozenset()
-    annotated: Mapping[Ref, Mapping[str, object]] = field(default_factory=dict, repr=False)
+    annotated: Mapping[Ref, Bodies] = field(default_factory=dict, repr=False)
 
     @property
     def usable_secrets(self) -> frozenset[tuple[str, str]]:

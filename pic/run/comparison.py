@@ -3,15 +3,17 @@
 from dataclasses import replace
 
 from pic.core.frozen import frozen
-from pic.model.files import FilesRead
+from pic.model.files import FilesRead, Unrendered
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
-from pic.planning.decision_log import FullDecisionLog
+from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
+from pic.planning.sources.files import of_unreviewed
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
 from pic.run import explanation_inputs, readers, stack_config
+from pic.run.guessed_namespaces import find_hidden_changes
 from pic.run.run_context import RunContext, gather
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
@@ -26,12 +28,14 @@ class Comparison:
         notices_before: The notices that the cluster has without the branch. The review hides them.
             None if there is no branch, and then the review shows all notices.
         outside: The PangolinResources that the branch itself adds, changes or removes.
+        hidden: The changes whose effect a guessed namespace may hide.
     """
 
     stack: str
     context: RunContext
     notices_before: frozenset[Notice] | None = None
     outside: tuple[OutsideExposure, ...] = ()
+    hidden: tuple[Unrendered, ...] = ()
 
     def replanned(self, context: RunContext) -> "Comparison":
         """Return the comparison with a newly planned context; `self` if the changes are equal.
@@ -47,9 +51,11 @@ class Comparison:
         """The review of the changes, with the guard's refusals and only the branch's notices."""
         changes = self.context.changes
         settings = self.context.settings
+        plan = self.context.plan
+        plan = replace(plan, notices=(*plan.notices, *map(of_unreviewed, self.hidden)))
         review = reviews.build(
             StackRef(PROJECT, self.stack),
-            self.context.plan,
+            plan,
             changes,
             refusals=guard.refusals_of(changes, settings),
             acknowledgement=settings.acknowledge,
@@ -61,6 +67,7 @@ class Comparison:
         if self.notices_before is None:
             return review
         files = self.context.snapshot.files or FilesRead()
+        files = replace(files, unrendered=(*files.unrendered, *self.hidden))
         # `outside` has the PangolinResources that the branch itself adds, changes or removes.
         review = reviews.with_account(replace(review, outside=self.outside), files)
         return reviews.hide_notices(review, self.notices_before)
@@ -83,11 +90,15 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     if not proposal.before:
         return Comparison(stack, context)
     notices = set(config.remarks)
+    files = context.snapshot.files or FilesRead()
+    # Only a full log says what became of each source.
+    log = FullDecisionLog if files.guessed else DecisionLog
     for raw in proposal.before:
-        notices.update(
-            gather(config, replace(with_branch, snapshot=readers.assembled(raw))).plan.notices
-        )
-    return Comparison(stack, context, frozenset(notices), proposal.outside)
+        base = gather(config, replace(with_branch, snapshot=readers.assembled(raw)), log).plan
+        notices.update(base.notices)
+    # The last plan is that of the target branch, if its files are known.
+    hidden = find_hidden_changes(files, context, base)
+    return Comparison(stack, context, frozenset(notices), proposal.outside, tuple(hidden))
 
 
 def _for_review(context: RunContext, *, has_branch: bool) -> RunContext:

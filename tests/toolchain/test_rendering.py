@@ -8,9 +8,11 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 from dev.programs import helm
-from tests.support.commits import Repository
+from tests.support import argo
+from tests.support.commits import Repository, stack_file
 from tests.support.fakes import run_pic
 from tests.support.installed import required
 from tests.support.reviews import DIFF, SSO, Capture, checkout, ingress, thing, write
@@ -79,6 +81,35 @@ def test_the_recipe_for_argo_cd_shows_a_lost_login(capsys: Capture) -> None:
     repo.commit()
     repo.write("apps/shop/values.yaml", NO_LOGIN)
     repo.write("argocd/shop.yaml", {**application, "spec": {"source": {"path": "b"}}})
+
+    report = run_argo_recipe(repo)
+
+    assert held(report) == LOST
+    assert [it["kind"] for it in json.loads(report)["unrendered"]] == ["Application"]
+
+
+@pytest.mark.slow
+def test_the_recipe_shows_a_chart_without_namespaces_that_goes_public(capsys: Capture) -> None:
+    repo = Repository(Path.cwd() / "repository", capsys)
+    chart = repo.root / "apps/wiki"
+    chart.parent.mkdir()
+    subprocess.run([required(helm), "create", chart], check=True, capture_output=True)
+    repo.write("argocd/wiki.yaml", argo.application("wiki", {"path": "apps/wiki"}))
+    repo.write("stacks/Pulumi.prod.yaml", stack_file(namespaces=["wiki"]))
+    repo.commit()
+    values = yaml.safe_load((chart / "values.yaml").read_text())
+    values["ingress"] |= {"enabled": True, "className": "pangolin"}
+    values["ingress"]["hosts"][0]["host"] = "wiki.example.com"
+    repo.write("apps/wiki/values.yaml", values)
+
+    report = json.loads(run_argo_recipe(repo))
+
+    (created,) = report["created"]
+    assert (created["host"], created["namespace"]) == ("wiki.example.com", "wiki")
+    assert "unrendered" not in report
+
+
+def run_argo_recipe(repo: Repository) -> str:
     (recipe,) = re.findall(r"### Argo CD\n.*?```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
     pic = 'pic() { "$0" -m pic "$@" --output json; }\n'
 
@@ -93,5 +124,4 @@ def test_the_recipe_for_argo_cd_shows_a_lost_login(capsys: Capture) -> None:
     )
 
     assert done.returncode == 0, done.stderr
-    assert held(done.stdout) == LOST
-    assert [it["kind"] for it in json.loads(done.stdout)["unrendered"]] == ["Application"]
+    return done.stdout

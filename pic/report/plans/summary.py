@@ -130,7 +130,8 @@ def _unreviewed(review: Review) -> str:
     found = review.unrendered
     # Without the files of the target branch, pic cannot tell whether anything changes.
     if any(it.change is Change.UNKNOWN for it in found):
-        return _many(len(found), "object not rendered", "objects not rendered")
+        missing = "reviewed" if any(change.why for change in found) else "rendered"
+        return _many(len(found), f"object not {missing}", f"objects not {missing}")
     count = _many(len(found), "change not reviewed", "changes not reviewed")
     return count and f"{count} ({groups.listed([it.about.title for it in found])})"
 

@@ -19,6 +19,7 @@ from pic.planning.sources import secret_names
 from pic.report.plans.review import Review
 from pic.run import plan_steps, stack_config
 from pic.run.comparison import Comparison
+from pic.run.guessed_namespaces import find_hidden_changes
 from pic.run.offline import unseen
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
@@ -134,6 +135,8 @@ def _with_unseen_changes(
     changed = dict.fromkeys((it.about for it in settings.notices if not it.urgent), Change.CHANGED)
     files = replace(files, changed={**files.changed, **changed})
     files = replace(files, unrendered=(*files.unrendered, *found))
+    hidden = list(find_hidden_changes(files, context, base))
+    files = replace(files, unrendered=(*files.unrendered, *hidden))
     hosts = {it.host for it in classify(context.changes) if it.action is not Action.KEEP}
     hosts.update(it.host for it in context.changes.held)
     hosts.update(it.host or "" for it in plan.notices if it.reason is Reason.PROXY_LOGIN_LOST)
@@ -141,7 +144,7 @@ def _with_unseen_changes(
     proxied |= unseen.open_routes(context.snapshot, settings.branch, plan)
     unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).changes())
     files = replace(files, unrendered=(*files.unrendered, *unshown))
-    notices = (*plan.notices, *map(file_notices.of_unreviewed, (*found, *unshown)))
+    notices = (*plan.notices, *map(file_notices.of_unreviewed, (*found, *hidden, *unshown)))
     return replace(
         context,
         snapshot=replace(context.snapshot, files=files),

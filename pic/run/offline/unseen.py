@@ -138,10 +138,10 @@ def for_lack_of_settings(
 ) -> Iterator[Unrendered]:
     """Yield each changed object that the default settings ignore, such as an HTTPRoute."""
     for about in sorted({*old.annotated, *new.annotated}):
-        before, after = old.annotated.get(about), new.annotated.get(about)
+        before, after = old.annotated.get(about, ()), new.annotated.get(about, ())
         if before == after:
             continue
-        keys = (_missing_setting(it, settings) for it in (before, after) if it)
+        keys = (_missing_setting(it, settings) for it in (*before, *after))
         if key := next(filter(None, keys), ""):
             why = (
                 f"the branch changes it. Without {wording.setting(key)}, this report does not show"

@@ -49,11 +49,19 @@ def of(new: FilesRead, old: FilesRead, settings: Settings) -> FilesRead:
     listed = {it.about for it in found}
     unchanged = (replace(it, change=Change.UNCHANGED) for it in new.unrendered)
     return replace(
-        new,
+        merge_guesses(new, old),
         has_base=True,
         unrendered=(*found, *(it for it in unchanged if it.about not in listed)),
         changed=account.planned,
     )
+
+
+def merge_guesses(new: FilesRead, old: FilesRead) -> FilesRead:
+    """Return the branch's files with the guessed namespaces of other files too."""
+    guessed = dict(new.guessed)
+    for about, bodies in old.guessed.items():
+        guessed[about] = (*guessed.get(about, ()), *bodies)
+    return replace(new, guessed=guessed, namesakes=new.namesakes | old.namesakes)
 
 
 def changed_objects(new: FilesRead, old: FilesRead) -> set[Ref]:

@@ -6,7 +6,7 @@ that the branch deletes are missing.
 
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -16,6 +16,7 @@ from pic.core.errors import ManifestError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.files import Change, FilesRead, Unrendered
+from pic.model.notices import Ref
 from pic.model.operators import Schema
 from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
 from pic.planning.sources import selection
@@ -226,9 +227,21 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         _with_removed(files, removed.files or FilesRead()),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
+    files = replace(files, namesakes=frozenset(_find_live_elsewhere(files.guessed, raw)))
     after = overlay.lay_over(remaining, filled, old)
     new_secrets = files.usable_secrets - old_files.usable_secrets
     return Proposal(replace(after, files=files), before, exposures, new_secrets)
+
+
+def _find_live_elsewhere(guessed: Collection[Ref], live: RawSnapshot) -> Iterator[Ref]:
+    """Yield each object that the cluster has by name, but not in the guessed namespace."""
+    for kind in {about.kind for about in guessed}:
+        keys = overlay.by_key(live, kind)
+        names = {name for _, name in keys}
+        for about in guessed:
+            is_live = (about.namespace, about.name) in keys
+            if about.kind == kind and about.name in names and not is_live:
+                yield about
 
 
 def _refuse_empty(paths: Sequence[str]) -> None:
@@ -250,7 +263,9 @@ def _said_of_objects(files: FilesRead | None) -> FilesRead | None:
 
 
 def _with_removed(files: FilesRead, removed: FilesRead) -> FilesRead:
-    """Return the files of a branch with the producers of `--removed` that they do not have."""
+    """Return the files of a branch with the producers and guesses that only `--removed` has."""
+    deleted = {about: Change.REMOVED for about in removed.guessed if about not in files.guessed}
+    files = replace(account.merge_guesses(files, removed), changed={**files.changed, **deleted})
     known = {it.about for it in files.producers} | {it.about for it in files.unrendered}
     gone = (Unrendered(it.about, Change.REMOVED) for it in removed.producers)
     return replace(

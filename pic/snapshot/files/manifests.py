@@ -28,6 +28,7 @@ from pic.model.files import (
     Unrendered,
     helm_command,
 )
+from pic.model.names import is_label_name
 from pic.model.notices import Ref
 from pic.model.secrets import LABEL
 from pic.model.unused import Unused
@@ -112,6 +113,11 @@ class FileOptions:
     output_name: str = ""
     is_input: bool = False
 
+    @property
+    def knows_namespace(self) -> bool:
+        """Whether `namespace` is more than a guess. The workflows of `pic init` pass `default`."""
+        return self.namespace not in ("", DEFAULT_NAMESPACE)
+
     def filter(self) -> FileFilter:
         """Return a new filter for the files of folders."""
         return FileFilter(
@@ -132,10 +138,12 @@ class Document:
     Attributes:
         where: The file and the line, such as `web.yaml:12`.
         body: The object as JSON.
+        is_guessed: Whether pic has guessed its namespace.
     """
 
     where: str
     body: Raw
+    is_guessed: bool = False
 
 
 @frozen
@@ -173,6 +181,8 @@ def read(
     layout = Layout({it.path: it.values for it in files} if options.compared else {})
     if options.compared:
         files = [_laid_out(it, layout, filter_, places) for it in files]
+    if options.output_name and not options.knows_namespace:
+        files = list(map(_place_releases, files))
     found = [document for file in files for document in file.objects]
     if options.compared and filter_.skipped and not (found or options.is_input):
         raise ManifestError(filter_.skipped[0].where, filter_.skipped[0].problem)
@@ -193,6 +203,7 @@ def read(
         it for it in wanted if listed_kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
     ]
     placed = [_placed(document, options) for document in wanted]
+    guessed = _find_guessed(placed)
     return Manifests(
         tuple(_distinct(placed, filter_, options)),
         FilesRead(
@@ -201,6 +212,8 @@ def read(
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
+            guessed=guessed,
+            namesakes=frozenset(about for about, forms in guessed.items() if len(forms) > 1),
             classes=Counter(class_of(it.body) for it in ingresses),
             routes=sum(listed_kind(it.body) is BY_NAME[HTTP_ROUTE] for it in found),
             kustomizations=tuple(sorted(filter_.kustomizations)),
@@ -295,6 +308,33 @@ def _laid_out(file: _File, layout: Layout, filter_: FileFilter, places: Places) 
     else:
         objects = [it for it in file.objects if _created_namespace(it.body) != _PLACEHOLDER]
     return replace(file, objects=objects, placement=placement)
+
+
+def _place_releases(output: _File) -> _File:
+    """Put each object of a Helm release where its Application or HelmRelease installs it.
+
+    That is still a guess, because the same chart may be installed under another name too.
+    """
+    namespaces = outputs.find_release_namespaces(document.body for document in output.objects)
+    objects = []
+    for document in output.objects:
+        namespace = next(filter(None, map(namespaces.get, producers.marks_of(document.body))), "")
+        if is_label_name(namespace):
+            placed = _in_namespace(document, Placement(namespace))
+            objects.append(replace(placed, is_guessed=_lacks_namespace(document)))
+        else:
+            objects.append(document)
+    return replace(output, objects=objects)
+
+
+def _find_guessed(placed: Sequence[Document]) -> dict[Ref, list[Raw]]:
+    """Return the different objects that have each name in a guessed namespace."""
+    guessed = {ref_of(document.body): list[Raw]() for document in placed if document.is_guessed}
+    for document in placed if guessed else ():
+        forms = guessed.get(ref_of(document.body))
+        if forms is not None and (body := _without_origin(document.body)) not in forms:
+            forms.append(body)
+    return guessed
 
 
 def _in_namespace(document: Document, placement: Placement) -> Document:
@@ -393,9 +433,13 @@ def _unused(
             yield said
 
 
-def _annotated(bodies: Iterable[Raw]) -> dict[Ref, Raw]:
-    known = filter(listed_kind, bodies)
-    return {ref_of(it): it for it in known if it["kind"] in _OPEN_ALONE or unused.our_keys(it)}
+def _annotated(bodies: Iterable[Raw]) -> dict[Ref, list[Raw]]:
+    # Without their namespaces, the objects of two charts may have the same name.
+    found: dict[Ref, list[Raw]] = {}
+    for body in filter(listed_kind, bodies):
+        if body["kind"] in _OPEN_ALONE or unused.our_keys(body):
+            found.setdefault(ref_of(body), []).append(body)
+    return found
 
 
 def _secrets(bodies: Iterable[Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:
@@ -536,7 +580,8 @@ def _placed(document: Document, options: FileOptions) -> Document:
         problem = f"{document.body['kind']} {as_text(fields.get('name'))} has no namespace"
         raise ManifestError(document.where, f"{problem}; {NAMESPACE_HINT}")
     placed = {**fields, "namespace": options.namespace or DEFAULT_NAMESPACE}
-    return replace(document, body={**document.body, "metadata": placed})
+    body = {**document.body, "metadata": placed}
+    return replace(document, body=body, is_guessed=not options.knows_namespace)
 
 
 def class_of(body: Raw) -> str:
@@ -559,6 +604,8 @@ def _distinct(
         identity = _identity(document.body)
         if identity is None or (first := by_identity.setdefault(identity, document)) is document:
             yield document
+        elif options.output_name and (first.is_guessed or document.is_guessed):
+            continue  # Two charts may use one name. A change of such `namesakes` is not reviewed.
         elif _as_json(_without_origin(first.body)) != _as_json(_without_origin(document.body)):
             both = _as_json({"both": [first.body, document.body]}).encode()
             digest = hashlib.sha256(both).hexdigest() if options.compared else ""

@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
 from pathlib import PurePosixPath
 
 from pic.core.json_values import Raw
@@ -30,6 +31,20 @@ def survey(bodies: Sequence[Raw], paths: Iterable[str], namespace: str = "") -> 
     outputs = _Outputs(bodies, found, paths, namespace)
     for body, row in found:
         yield Producer(ref_of(body), body, outputs.of(body, row), outputs.telling(body, row))
+
+
+def find_release_namespaces(bodies: Iterable[Raw]) -> dict[Mark, str]:
+    """Return where the producers install each Helm release, by its mark without a namespace.
+
+    A name that several namespaces use is left out.
+    """
+    namespaces = defaultdict(set)
+    for body in bodies:
+        if row := producers.row_of(body):
+            for mark in chain.from_iterable(row.marks(body)):
+                if mark.tool == producers.HELM:
+                    namespaces[mark._replace(namespace="")].add(mark.namespace)
+    return {mark: min(found) for mark, found in namespaces.items() if len(found) == 1}
 
 
 class _Outputs:
