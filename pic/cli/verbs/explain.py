@@ -3,10 +3,12 @@
 import argparse
 import sys
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 from difflib import get_close_matches
 
 from pic.cli import common
 from pic.cli.review import file_flags, file_summary, reporting
+from pic.cli.review.offline_target import choose_target
 from pic.cli.views.status_view import refusal_of
 from pic.cli.watcher import finding
 from pic.core import wording
@@ -81,6 +83,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return _of_watcher(options, about, found)
     _, config = common.load(options, environment, offline=options.offline)
     stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
+    stack_status = replace(stack_status, context=choose_target(options, stack_status.context))
     explainer = explanation_inputs.explainer(stack_status.context)
     common.check_snapshot(options, explainer.snapshot.cluster_id)
     if about and config.sources is not None and about not in config.sources:

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from pic.cli import common, screen
 from pic.cli.review import file_flags, file_summary, reporting
+from pic.cli.review.offline_target import choose_target
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.text import json_text
@@ -77,10 +78,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return 0
     read = _read(options, environment, config.settings)
     snapshot = read.snapshot
-    plan = gather(config, read, FullDecisionLog).plan
+    context = choose_target(options, gather(config, read, FullDecisionLog))
+    plan = context.plan
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
-    view = replace(reporting.view(options), kind=config.settings.capabilities.host_kind)
+    view = replace(reporting.view(options), kind=context.settings.capabilities.host_kind)
     text = FORMATS[options.output](plan, view)
     is_text = options.output == "text"
     sys.stdout.write(screen.fitted(text, sys.stdout, environment) if is_text else text)

@@ -66,7 +66,9 @@ def test_a_review_without_a_project_is_told_the_flag_first(capsys, tmp_path):
 def test_an_offline_plan_for_the_operator_names_the_flag_for_the_api(written, capsys, tmp_path):
     write(tmp_path, web({f"{PREFIX}{key}": value for key, value in written.items()}))
 
-    out = run_pic(capsys, "plan", "--offline", "--manifests", "web.yaml")[1]
+    out = run_pic(
+        capsys, "plan", "--offline", "--manifests", "web.yaml", "--config=targets=pangolin"
+    )[1]
 
     assert says(out, "--config targets=pangolin-api")
 
