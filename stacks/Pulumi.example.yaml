@@ -1,4 +1,5 @@
-# An example of a stack file. pic ignores it: no stack can be called "example".
+# An example of a stack file. Do not deploy it, and do not call a stack "example": the command pic
+# refuses that name, but Pulumi itself would read this file.
 #
 # To start, run `pic init --stack prod`. That creates stacks/Pulumi.prod.yaml with the id of your
 # cluster. Then copy the lines you need from here. docs/settings.md lists every setting.
@@ -12,7 +13,8 @@ config:
   pic:stackId: "0000000000000000"
 
   # Where pic remembers who has which host. Only the platform team may write there.
-  pic:registerNamespace: pangolin
+  # pic's roles for a schedule and for the watcher expect the namespace pic.
+  pic:registerNamespace: pic
 
   # Where pic deploys hosts. pangolin-api is Pangolin's Integration API, and is recommended. With
   # [pangolin-api, pihole], Ingresses can get local DNS records as well: see docs/pihole.md.

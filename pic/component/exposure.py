@@ -226,8 +226,8 @@ class Exposure(pulumi.ComponentResource):
                 Ingress healthy. See deploying.md. Allowed: off, a DNS name or an IP address.
             targets: The systems that pic deploys to. pangolin-api uses Pangolin's Integration API,
                 pangolin creates objects for the Pangolin operator, and pihole creates DNS records.
-                Allowed: pangolin, pangolin-api and pihole, as a list or separated by commas; only
-                one of the first two.
+                Allowed: pangolin, pangolin-api and pihole, as a list or separated by commas; the
+                first two together only to move from the operator to the API.
             owner_references: With true, Kubernetes deletes a PangolinResource as soon as its
                 Ingress is deleted. With false, pic deletes the PangolinResource, and holds removals
                 beyond its limit.

@@ -543,8 +543,8 @@ class Settings:
         (TargetName.PANGOLIN,),
         Values(
             list_of(one_of(TargetName), at_least=1),
-            "pangolin, pangolin-api and pihole, as a list or separated by commas; only one of the"
-            " first two",
+            "pangolin, pangolin-api and pihole, as a list or separated by commas; the first two"
+            " together only to move from the operator to the API",
         ),
         "The systems that pic deploys to. pangolin-api uses Pangolin's Integration API, pangolin"
         " creates objects for the Pangolin operator, and pihole creates DNS records.",

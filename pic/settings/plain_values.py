@@ -9,7 +9,7 @@ _READERS = {field.key: field.reader for field in FIELDS}
 
 
 def expand_text(key: str, value: object) -> object:
-    """Return the list or map that the text of a setting means. Any other value stays as it is."""
+    """Return the list, map or boolean that the text of a setting means; else the value itself."""
     if not isinstance(value, str) or key not in _READERS:
         return value
     try:
@@ -18,7 +18,7 @@ def expand_text(key: str, value: object) -> object:
         return value
     if isinstance(parsed, tuple | Mapping):
         return _make_plain(parsed)
-    return value
+    return parsed if isinstance(parsed, bool) else value
 
 
 def expand_json(key: str, value: object) -> object:

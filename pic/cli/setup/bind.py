@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from pic.backend import passphrase
 from pic.cli.setup import (
     auto_approve,
     controllers,
@@ -124,6 +125,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
         is_asked=is_asked,
         asked=asked,
         next_verbs=next_verbs,
+        environment=environment,
         has_job=has_job,
         objection=partial(
             _objection, file, environment, is_new=not file.path.exists(), has_job=has_job
@@ -191,7 +193,7 @@ def _target(
     return target.offer(given, settings, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last seven are optional
+def write_stack_file(  # noqa: PLR0913 - the last eight are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -202,6 +204,7 @@ def write_stack_file(  # noqa: PLR0913 - the last seven are optional
     is_asked: bool = False,
     asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
+    environment: Mapping[str, str] = {},
     has_job: bool = False,
     objection: Callable[[], BindResult | None] = lambda: None,
 ) -> BindResult:
@@ -252,8 +255,11 @@ def write_stack_file(  # noqa: PLR0913 - the last seven are optional
         *_missing_permissions(transport, settings),
         *_missing_register(transport, settings, has_job=has_job),
     ]
+    is_unasked = not file.path.exists() and not (is_asked and asked)
+    offers_api = not (needed or crds)
+    defaults = _explain_defaults(overrides, settings, offers_api=offers_api) if is_unasked else []
     # Last, so that an error of the cluster leaves no file behind.
-    lines = [*created, *_merge(file, values)]
+    lines = [*created, *_merge(file, values), *defaults]
     # At a terminal pic has chosen the best place, and the role of a job reaches any namespace.
     if not (is_asked or has_job):
         lines += register.advice(chosen.get("registerNamespace", ""))
@@ -261,11 +267,34 @@ def write_stack_file(  # noqa: PLR0913 - the last seven are optional
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target()]
     awaited = () if found is None else tunnels.awaited(found, settings)
-    result = _result(lines, missing, needed or awaited, review, _next_steps(file.stack, next_verbs))
+    next_steps = _next_steps(file.stack, next_verbs, environment)
+    result = _result(lines, missing, needed or awaited, review, next_steps)
     if result.is_ready and (refused := objection()):
         notes = ["", *review.notes] if review.notes else []
         return replace(refused, text="\n".join([*lines, *notes, "", _NOT_READY, refused.text]))
     return result
+
+
+def _explain_defaults(
+    given: Mapping[str, object], settings: Settings, *, offers_api: bool
+) -> list[str]:
+    """Say how a new stack differs from one for which pic has asked, and how to change that."""
+    lines = []
+    if "targets" not in given and settings.pangolin_url:
+        cause = "the cluster has a PangolinTunnel"
+        if "tunnelNamespace" in given:
+            cause = "you named a namespace for tunnels"
+        lines += ["", f"pic chose the operator in spite of PANGOLIN_URL, because {cause}."]
+        if offers_api:
+            lines += _other_target()
+    if "foreignProtection" not in given and settings.capabilities.hosts:
+        lines += [
+            "",
+            f"pic asked no questions, so it left {wording.setting('foreignProtection')} unset.",
+            "To refuse a new public host whenever its protection is in doubt, run:",
+            f"  {wording.for_stack('init')} --config foreignProtection=hold",
+        ]
+    return lines
 
 
 def _objection(
@@ -312,7 +341,7 @@ def _merge(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
     return lines
 
 
-def _next_steps(stack: str, verbs: Sequence[str]) -> Sequence[str]:
+def _next_steps(stack: str, verbs: Sequence[str], environment: Mapping[str, str]) -> Sequence[str]:
     if not verbs:
         return ()
     if wording.current().is_scheduled:
@@ -323,8 +352,16 @@ def _next_steps(stack: str, verbs: Sequence[str]) -> Sequence[str]:
     return (
         *(f"  {wording.for_stack(verb)}" for verb in verbs),
         "Or deploy with Pulumi itself:",
+        *list_pulumi_setup(stack, environment),
         f"  pulumi up --stack {stack}",
     )
+
+
+def list_pulumi_setup(stack: str, environment: Mapping[str, str]) -> Iterator[str]:
+    """Yield the commands without which a plain `pulumi up` asks questions, or fails in a script."""
+    if passphrase.variables(environment):
+        yield f"  export {passphrase.VARIABLE}="
+    yield f"  pulumi stack select --create {stack}"
 
 
 def _other_target() -> Sequence[str]:

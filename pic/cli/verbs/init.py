@@ -75,8 +75,9 @@ def add(verbs: common.Verbs) -> None:
         " A new stack for which pic has asked gets pic:foreignProtection: hold. For such a"
         " stack, pic also proposes pic:autoApprove: explicit."
         " Without a terminal, pic asks nothing. Pangolin's Integration API is the recommended"
-        " target. Choose it with --pangolin-url and --pangolin-org, whose defaults are the"
-        " variables PANGOLIN_URL and PANGOLIN_ORG. If PIHOLE_URL is"
+        " target. Choose it with --pangolin-url and --pangolin-org. The variables PANGOLIN_URL and"
+        " PANGOLIN_ORG choose it too, except with --tunnel-namespace, or in a script if the cluster"
+        " has a PangolinTunnel. A script then gets a stack for the operator. If PIHOLE_URL is"
         " set, and nothing names a Pangolin, the new stack only keeps records in Pi-hole.\n\n"
         "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. It"
         f" also asks whether {pic} up would refuse the stack, and names a written schedule that no"
@@ -312,7 +313,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     if is_schedule:
         _write_schedule(file, options, environment, result)
     if is_clone:
-        _print(_clone_advice(stack, deploys_next=result.is_ready and deploys_here))
+        _print(_clone_advice(stack, environment, deploys_next=result.is_ready and deploys_here))
     _warn_script(stack, result)
     return result.exit_code
 
@@ -323,12 +324,15 @@ def _is_clone_without_command(root: Path, environment: Mapping[str, str]) -> boo
     return (root / "pic/__main__.py").exists() and not is_installed
 
 
-def _clone_advice(stack: str, *, deploys_next: bool) -> Iterable[str]:
+def _clone_advice(
+    stack: str, environment: Mapping[str, str], *, deploys_next: bool
+) -> Iterable[str]:
     yield "In this clone, type .venv/bin/python -m pic in place of pic."
     if deploys_next and not wording.current().is_scheduled:
         yield from (
             "",
             "Next:",
+            *bind.list_pulumi_setup(stack, environment),
             f"  pulumi preview --stack {stack}",
             f"  pulumi up --stack {stack}",
         )

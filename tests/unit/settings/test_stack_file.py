@@ -169,7 +169,7 @@ def test_a_merge_keeps_everything_else_in_the_file(tmp_path: Path) -> None:
 
     assert yaml.safe_load(file.path.read_text()) == {
         "encryptionsalt": "v1:x",
-        "config": {"aws:region": "eu", "pic:adopt": "false", "pic:clusterId": "c-1"},
+        "config": {"aws:region": "eu", "pic:adopt": False, "pic:clusterId": "c-1"},
     }
 
 
@@ -221,7 +221,7 @@ def test_the_example_holds_settings_that_exist() -> None:
     assert settings == Settings(
         cluster_id="00000000-0000-0000-0000-000000000000",
         stack_id="0000000000000000",
-        register_namespace="pangolin",
+        register_namespace="pic",
         targets=(TargetName.PANGOLIN_API,),
         pangolin_url="https://api.example.com",
         pangolin_org="home",

@@ -198,3 +198,32 @@ def test_a_user_who_accepts_each_default_gets_no_advice_against_one(api, pangoli
     assert result.is_ready
     assert not any("URL" in it or "organisation" in it for it in questions)
     assert "--register-namespace" not in result.text
+
+
+def test_a_script_learns_why_it_got_the_operator_and_how_to_get_the_api(
+    init, api, pangolin, tmp_path, capsys
+):
+    kinds = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
+    api.set_answers(PANGOLIN, Answer({"resources": [{"name": name} for name in kinds]}))
+    tunnel = {"metadata": {"namespace": "net", "name": "default"}}
+    api.set_objects(f"{PANGOLIN}/pangolintunnels", tunnel)
+
+    _, out, _ = run_pic(capsys, "init", HOME=str(tmp_path), PATH="", PANGOLIN_URL=pangolin.url)
+
+    assert says(lines_with(out, "PANGOLIN_URL"), "operator", "PangolinTunnel")
+    assert out.count("--config targets=pangolin-api") == 1
+    assert init("--config", "targets=pangolin-api")[0] == 0
+
+
+def test_a_script_learns_once_that_its_stack_is_less_strict(init, tmp_path):
+    first, second = init()[1], init()[1]
+
+    assert "--config foreignProtection=hold" in first
+    assert "foreignProtection" not in second
+    assert "foreignProtection" not in StackFile(tmp_path, "prod").settings()
+
+
+def test_a_boolean_from_a_flag_is_written_as_a_boolean(init, tmp_path):
+    init("--config", "readSecrets=true")
+
+    assert "pic:readSecrets: true\n" in StackFile(tmp_path, "prod").path.read_text()
