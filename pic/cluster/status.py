@@ -1,7 +1,7 @@
 """Holds the rows of a status, makes those of an operator's objects, and renders them. No I/O."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from pic.cluster import readiness
@@ -202,7 +202,7 @@ def as_text(
     none: str = NONE_LIVE,
     *,
     whole: bool = False,
-    kept: Collection[str] = (),
+    waiting: Mapping[str, str] = {},
 ) -> str:
     """Return the rows as a table.
 
@@ -211,7 +211,7 @@ def as_text(
         width: As `table` takes it.
         none: What to say without rows.
         whole: Whether the messages are pic's own, which end in a remedy and are not cut.
-        kept: The hosts that stay as they are, because their source is broken.
+        waiting: The word `held` or `kept`, for each host that is so.
     """
     if not report.rows:
         return none
@@ -227,7 +227,7 @@ def as_text(
     every = (_cells(row, whole=whole) for row in report.rows)
     cells = [{title: it for title, it in row.items() if is_shown.get(title, True)} for row in every]
     for row, line in zip(report.rows, cells, strict=True):
-        if notes := ", ".join(filter(None, ("kept" if row.host in kept else "", row.caveat))):
+        if notes := ", ".join(filter(None, (waiting.get(row.host), row.caveat))):
             line["STATE"] += f" ({notes})"
     urls = ""
     if width and any(len(line) > width for line in table(cells).splitlines()):

@@ -169,7 +169,8 @@ class PageFilter(NamedTuple):
 def _filters(columns: Sequence[PageColumn], rows: Sequence[HostRow]) -> Iterator[PageFilter]:
     for column in columns:
         if column.filtered:
-            values = Counter(str(getattr(row, column.key)) for row in rows)
+            attribute = "state_name" if column.key == "state" else column.key
+            values = Counter(str(getattr(row, attribute)) for row in rows)
             del values[""]
             yield PageFilter(column, sorted(values.items()))
 

@@ -34,9 +34,10 @@ def add(verbs: common.Verbs) -> None:
         "Write an HTML page that lists every host, with who can open it, its backends, its Ingress"
         " and its state. Held changes and warnings come first. You can search, filter and sort the"
         f" table. Click a host to see what {pic} explain says about that host.\n\n"
-        f"The page has the states of {pic} status, and a few more. The next deployment creates a"
-        " host that is planned, and removes one that is leaving. A host is live if it exists, but"
-        " nothing reports whether it is ready.\n\n"
+        f"A live host has the state that {pic} status shows: ready, pending or error. A word in"
+        " brackets says that it is also held, kept or leaving. The next deployment creates a"
+        " host that is planned, and removes one that is leaving. A host is just live if it exists,"
+        " but nothing reports whether it is ready.\n\n"
         "The page is one file and loads nothing from the network, so you can attach it to a ticket"
         " or print it. The page names hosts, namespaces and backends, so share it only with people"
         " who may know them. This command changes nothing.",

@@ -13,7 +13,7 @@ from enum import StrEnum
 from pic.core.frozen import frozen
 from pic.core.remedies import offered
 from pic.core.text import visible
-from pic.model.notices import Ending, Level, Notice, SourceAccount
+from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
 from pic.model.plan import LiveResource, ReadFailure, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.register import moment
@@ -26,7 +26,7 @@ from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
 from pic.report.explain.explanation import access_after
 from pic.report.layout import blocks, groups
-from pic.report.plans import ingress_words, notice_blocks, summary, tables
+from pic.report.plans import accounts, ingress_words, notice_blocks, summary, tables
 
 # A host name has at most 253 characters; what is refused may be longer.
 LONGEST_CELL = 253
@@ -103,6 +103,8 @@ class HostRow:
         after: Who can open it after a deployment, where `access` is what is live and differs.
         who: Who gets in, as a sentence; empty unless it is in Pangolin itself.
         concerns: Why the host needs attention.
+        readiness: Its state in `pic status`; empty if it has no row there.
+        waiting: `held` or `kept`, as `pic status` adds it to that state.
     """
 
     host: str
@@ -122,6 +124,19 @@ class HostRow:
     after: str = ""
     who: str = ""
     concerns: tuple[Concern, ...] = ()
+    readiness: str = ""
+    waiting: str = ""
+
+    @property
+    def state_name(self) -> str:
+        """Its state for a reader. A live host has that of `pic status`, such as `ready (held)`."""
+        if not self.readiness:
+            return self.state.value
+        if self.waiting:
+            return f"{self.readiness} ({self.waiting})"
+        if self.change == Action.REMOVE:
+            return f"{self.readiness} ({HostState.LEAVING})"
+        return self.readiness
 
 
 @frozen
@@ -208,6 +223,10 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         for name, text in explanation.entries(explained, steps)
         if name != explanation.WHO
     )
+    waiting = accounts.find_waiting(
+        (claimant.fate for claimant in explained.claimants),
+        (held for held in explained.held if held.digest not in explained.unoffered),
+    )
     return HostRow(
         _clipped(explained.host),
         _state(explained, readiness),
@@ -227,15 +246,21 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         if (access := AccessMethods.of(explained))
         else "",
         concerns=tuple(_concerns(explained, errors)),
+        readiness=readiness,
+        waiting=waiting.get(explained.host, ""),
     )
 
 
 def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
     for held in explained.held:
         [block] = notice_blocks.of_held([held])
-        text = " ".join(
-            (f"This {'DNS record' if '/' in held.host else 'host'} {block.label}.", *block.details)
-        )
+        text = " ".join(block.details)
+        # The reason for a further role or rule says what the label says, and more exactly.
+        if (
+            block.label != notice_blocks.WOULD[Verdict.WEAKENED]
+            or "more visitors" not in held.reason
+        ):
+            text = f"This {'DNS record' if '/' in held.host else 'host'} {block.label}. {text}"
         digest = "" if held.digest in explained.unoffered else held.approval
         yield Concern(_clipped(text, LONGEST_SENTENCE), digest)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
@@ -386,7 +411,8 @@ def _clipped(text: str, longest: int = LONGEST_CELL) -> str:
 def counts(exposure: ExposureReport) -> str:
     """Return the page in one line: the hosts, those that are public, and what changed lately."""
     rows = [it for it in exposure.rows if it.state not in ASIDE]
-    states = Counter(it.state for it in rows)
+    # A host can be held and in error at once.
+    states = Counter(word for host in rows for word in {host.state, host.readiness, host.waiting})
     parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
     told = (
         HostState.FAILED,

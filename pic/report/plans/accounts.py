@@ -1,7 +1,7 @@
 """Says what became of every Ingress that was read: the counts of those left out, and the rows."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from pic.core import wording
@@ -9,7 +9,7 @@ from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import INGRESS
-from pic.model.notices import Ending, HostFate, Ignored, Reason, SourceAccount, Stop, counts
+from pic.model.notices import Ending, Held, HostFate, Ignored, Reason, SourceAccount, Stop, counts
 from pic.model.plan import Plan
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
@@ -51,6 +51,12 @@ def state_of(source: SourceAccount, absent: Mapping[str, str]) -> str:
     held = [fate.is_kept for fate in source.hosts if fate.ending is Ending.HELD]
     ending = KEPT if held and all(held) else source.ending.value
     return max(words, key=_STATES.index, default=ending)
+
+
+def find_waiting(fates: Iterable[HostFate], held: Iterable[Held]) -> dict[str, str]:
+    """Return `held` or `kept` by host. Reports add that word to the state of a live host."""
+    words = {change.host: Ending.HELD.value for change in held}
+    return words | {fate.host: KEPT for fate in fates if fate.is_kept}
 
 
 def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:

@@ -1,5 +1,9 @@
 """Tests that a status says each thing once, whole, and no more than it has read."""
 
+import re
+
+import pytest
+
 from pic.cli.views.status_view import Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
@@ -10,6 +14,7 @@ from pic.run.readers import Reading
 from pic.run.run_context import gather
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing
+from tests.support.rebuilding import WAYS, new_lab
 from tests.support.wording import says
 
 LONG = f"{'why ' * 60}run kubectl label"
@@ -91,3 +96,32 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
     lines = said(Shown(report, (), now.plan.sources, asked)).splitlines()
 
     assert ["kept" in line.partition(HOST)[0] for line in lines if HOST in line] == [True, True]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", WAYS[::3])
+def test_the_status_and_the_page_name_a_state_alike(way):
+    rules = "- allow cidr {}.0/24\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"
+    with new_lab() as lab:
+        for word in ("calm", "opened", "deleted"):
+            lab.expose(word, way, sso="true")
+        lab.expose("office", way, rules=rules.format("203.0.113"))
+        lab.up()
+        lab.expose("opened", way)
+        lab.delete("deleted")
+        lab.expose("office", way, rules=rules.format("198.51.100"))
+
+        status = lab.pic("status", maxRemovals=0).out
+        page = lab.pic("page", maxRemovals=0).out
+
+    in_status = re.findall(r"^(\w+(?: \(\w+\))?) +(\w+)\.example", status, re.MULTILINE)
+    on_page = re.findall(r'"row">(\w+)\.example.*?"state"><[^>]*>([^<]*)', page, re.DOTALL)
+    assert {word: state for state, word in in_status} == dict(on_page)
+    assert dict(on_page) == {
+        "calm": "ready",
+        "deleted": "ready (held)",
+        "office": "error (held)",
+        "opened": "ready (held)",
+    }
+    assert "(extra rule allow cidr 203.0.113.0/24)" in " ".join(status.split())
+    assert "more visitors in. More visitors" not in page
