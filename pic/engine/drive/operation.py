@@ -1,6 +1,7 @@
 """Runs one operation of the engine, such as `up`, and turns its failure into an error of pic."""
 
 import contextlib
+import re
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -17,6 +18,10 @@ from pic.core.errors import EngineError, LockedError
 from pic.engine.drive import automation, private_kubeconfig
 from pic.engine.drive.stack import Stack
 from pic.engine.outcome.events import AbortedError, Outcome
+
+_MISSING_PLUGIN = re.compile(
+    r"no resource plugin 'pulumi-resource-kubernetes'.*? version v?(\S*\w)"
+)
 
 
 @dataclass
@@ -116,11 +121,11 @@ class Runner:
         errors = (
             "\n".join(outcome.other_errors()) or stderr or "the engine failed and gave no reason"
         )
-        if "no resource plugin 'pulumi-resource-kubernetes'" in errors:
+        if missing := _MISSING_PLUGIN.search(errors):
             errors = (
                 f"{errors.rstrip()}\nPulumi needs the plugin in the version of the Python package"
-                " pulumi-kubernetes. Run pulumi plugin install resource kubernetes VERSION, or"
-                " install that package in a version that pulumi plugin ls shows"
+                f" pulumi-kubernetes. Run pulumi plugin install resource kubernetes {missing[1]},"
+                " or install that package in a version that pulumi plugin ls shows"
             )
         errors = errors.removeprefix("error: ")
         if operation == "up" and outcome.steps:

@@ -23,14 +23,28 @@ class Removal:
     namespace: str
 
 
+@frozen
+class Excess:
+    """A limit that removals exceed.
+
+    Attributes:
+        count: The planned and the recent removals that count towards it.
+        namespace: Whose limit it is; empty for that of the whole stack.
+    """
+
+    count: int
+    limit: int
+    namespace: str = ""
+
+
 def beyond_limits(
     removals: Sequence[Removal],
     entries: Collection[AnyEntry],
     memory: Memory,
     live: Mapping[str, int],
     returning: Collection[str] = (),
-) -> list[Removal]:
-    """Return the removals that exceed a limit, and so must be held.
+) -> dict[Removal, Excess]:
+    """Return the removals that must be held, each with the limit that it exceeds.
 
     A namespace over its own limit has all its removals held. If the other removals and the
     recent ones together exceed the limit for the whole stack, every removal is held.
@@ -54,16 +68,24 @@ def beyond_limits(
         for namespace in {*removed_now, *removed_earlier}
     }
     # The namespaces that are over their own limit.
-    over_limit = {it for it in removed_now if removed_now[it] + removed_earlier[it] > limits[it]}
+    over_limit = {}
+    for namespace in removed_now:
+        count = removed_now[namespace] + removed_earlier[namespace]
+        if count > limits[namespace]:
+            over_limit[namespace] = Excess(count, limits[namespace], namespace)
     # Held removals do not count towards the total, and no namespace adds more than its own limit.
     total = 0
     for namespace, limit in limits.items():
         passing = 0 if namespace in over_limit else removed_now[namespace]
         total += min(removed_earlier[namespace] + passing, limit)
     stack_limit = memory.limits.removals(max(registered_counts.total(), sum(live.values())))
-    if total > stack_limit:
-        return list(removals)
-    return [removal for removal in removals if removal.namespace in over_limit]
+    held = {}
+    for removal in removals:
+        if removal.namespace in over_limit:
+            held[removal] = over_limit[removal.namespace]
+        elif total > stack_limit:
+            held[removal] = Excess(total, stack_limit)
+    return held
 
 
 def counted(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:

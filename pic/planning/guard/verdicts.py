@@ -393,10 +393,8 @@ class Verdicts:
         # not so if another namespace asks for the subject, because that move may be held.
         moving = {it.id for it in subjects.known.values() if it.planned_move()}
         returning = subjects.planned.keys() - moving
-        over_limit = set(
-            removals.beyond_limits(
-                new_removals, subjects.entries, memory, subjects.live_counts, returning
-            )
+        over_limit = removals.beyond_limits(
+            new_removals, subjects.entries, memory, subjects.live_counts, returning
         )
         # Count again without the earlier removals, to find what waiting would not let through.
         not_removed = [it for it in subjects.entries if not removals.removed_at(it)]
@@ -415,10 +413,22 @@ class Verdicts:
             if hold_marks.is_marked(change, memory) and not is_over_alone:
                 change = replace(change, reason=self._still_held_reason(change, limit))
             elif is_over:
-                change = replace(change, passes_in_time=not is_over_alone)
+                reason = f"{change.reason}. {self._describe_excess(over_limit[new_removal])}"
+                change = replace(change, reason=reason, passes_in_time=not is_over_alone)
             else:
                 continue
             yield self._add_cause(change)
+
+    def _describe_excess(self, excess: removals.Excess) -> str:
+        """Return the sentences with the numbers of an exceeded limit on removals."""
+        scope = f"namespace {excess.namespace}" if excess.namespace else "the whole stack"
+        limit = str(excess.limit)
+        if excess.limit > self._request.settings.max_removals:
+            limit += f" ({wording.setting('maxRemovalRatio')})"
+        return (
+            f"The limit for {scope} is {limit}, and planned and recent removals come to"
+            f" {excess.count}. Preview namespaces in {wording.setting('ephemeral')} are exempt"
+        )
 
     def _add_cause(self, change: GuardedChange) -> GuardedChange:
         """Return a held removal whose reason begins with what has become of its source."""

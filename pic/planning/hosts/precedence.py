@@ -31,6 +31,7 @@ from pic.planning.ownership.memory import FollowUp, Memory
 
 # For the namespace that a host has left. An offer to move it back would read like a held change.
 FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"
+_CHOOSE = "To end the conflict, change or remove the host in one of the two"
 _ALREADY_OWNS = "its namespace already owns the host"
 # Digests are made of it.
 _MOVE_IN_WORDS = "from {} ({}) to {} ({})"
@@ -387,6 +388,8 @@ def _by_precedence(
     else:
         why = "its name sorts first"  # Ingresses in files have no age.
     losers = [it for it in claims if it.ingress.home != winner.home]
+    if winner.home not in owning_namespaces:
+        advice = {claim.ingress.home: ConflictAdvice(_CHOOSE) for claim in losers} | dict(advice)
     return claimed.refusing(losers, _belongs(claimed.host, winner, why), advice)
 
 

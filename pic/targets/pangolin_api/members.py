@@ -97,10 +97,16 @@ def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
         elif role_id(members, name) is None:
             yield _missing("sso-roles", name, f"organisation {org} has no such role", roles)
     for name in access.users or ():
-        if user_id(members, name) is None:
+        count = len(_find_users(members, name))
+        if count == 0:
             yield (
-                f"sso-users names {name}, but organisation {org} has either no user or several"
-                " users with that name"
+                f"sso-users names {name}, but organisation {org} has no user with that email"
+                " address or username. Correct the name, or add the user in Pangolin's dashboard"
+            )
+        elif count > 1:
+            yield (
+                f"sso-users names {name}, but that fits {count} users of organisation {org}. Use"
+                " an email address that only one user has, or admit the user with sso-roles"
             )
 
 
@@ -134,11 +140,16 @@ def role_id(members: Members, name: str) -> int | None:
 
 def user_id(members: Members, name: str) -> str | None:
     """Return the id of the user with an email, else with a name; None if none or several."""
-    if name.startswith(_BY_ID):
-        return name[1:]
-    by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
-    ids = by_email or [user.id for user in members.users if user.username == name]
+    ids = _find_users(members, name)
     return ids[0] if len(ids) == 1 else None
+
+
+def _find_users(members: Members, name: str) -> list[str]:
+    """Return the ids of all users that a name fits."""
+    if name.startswith(_BY_ID):
+        return [name[1:]]
+    by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
+    return by_email or [user.id for user in members.users if user.username == name]
 
 
 def role_name(members: Members | None, number: int) -> str:

@@ -23,6 +23,8 @@ from pic.targets.pangolin_api.client.errors import GivenUpError, invalid
 
 KEY = credentials.API_KEY
 IN_FLIGHT = 4
+# What the versions of OpenSSL call an answer in plain text.
+_NOT_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
 _PREFIX = "/v1"
 DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
 LARGEST = 256 * 2**20  # bytes of an answer; far more than any page of a list
@@ -238,6 +240,12 @@ class Connection:
                 f" {wording.step(remedy)}",
                 remedy=remedy,
                 kind=FailureClass.AUTH,
+            )
+        if isinstance(cause, ssl.SSLError) and getattr(cause, "reason", "") in _NOT_TLS:
+            return PangolinError(
+                f"{self.url} does not answer with TLS. Check the port in"
+                f" {wording.setting('pangolinUrl')}. If that port serves plain HTTP, begin the URL"
+                " with http://, which sends the API key unencrypted"
             )
         return PangolinError(
             f"no answer from {self.url} ({_described(error)}). Check that Pangolin runs with"

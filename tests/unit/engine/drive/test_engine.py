@@ -354,7 +354,7 @@ def test_a_missing_kubernetes_plugin_comes_with_a_remedy() -> None:
 
     _, message = error_of(lambda: engine.up(empty_program))
 
-    assert says(message, "v4.34.2", "pulumi plugin install")
+    assert says(message, "v4.34.2", "pulumi plugin install resource kubernetes 4.34.2,")
 
 
 def test_an_engine_that_fails_without_a_word_is_an_error() -> None:

@@ -4,7 +4,7 @@ from datetime import timedelta
 from typing import Any
 
 from pic.model.register import GoneBy, HostEntry, RecordEntry
-from pic.planning.guard.removals import Removal, beyond_limits, counted
+from pic.planning.guard.removals import Excess, Removal, beyond_limits, counted
 from pic.settings.parse import Settings
 from tests.support.memories import entry, register, remembering
 
@@ -33,7 +33,7 @@ def held(
     **live: int,
 ) -> list[Removal]:
     memory = remembering(register(entries), settings=settings)
-    return beyond_limits(removals, entries, memory, live)
+    return list(beyond_limits(removals, entries, memory, live))
 
 
 def test_removals_up_to_the_limit_of_their_namespace_pass() -> None:
@@ -121,5 +121,16 @@ def test_records_are_counted_by_their_id() -> None:
     memory = remembering(register((), records))
     removals = [Removal(record.record, record.namespace) for record in records[:6]]
 
-    assert beyond_limits(removals, records, memory, {}) == removals
-    assert beyond_limits(removals[:5], records, memory, {}) == []
+    assert beyond_limits(removals, records, memory, {}) == dict.fromkeys(
+        removals, Excess(len(removals), 5, removals[0].namespace)
+    )
+    assert beyond_limits(removals[:5], records, memory, {}) == {}
+
+
+def test_each_held_removal_has_the_count_and_the_limit_that_hold_it() -> None:
+    entries = [*hosts("a", 4), *hosts("b", 3)]
+    memory = remembering(register([*entries, *gone("a", 3, first=4)]))
+
+    found = beyond_limits(removing(*entries), list(memory.register.hosts.values()), memory, {})
+
+    assert list(found.values()) == [Excess(7, 5, "a")] * 4 + [Excess(6, 5)] * 3

@@ -144,3 +144,10 @@ def test_a_redirect_is_not_followed() -> None:
 def test_an_answer_that_is_no_json_object_is_text() -> None:
     with Pangolin() as server:
         assert connection(server).send("GET", "/nothing").text.startswith("<!DOCTYPE html>")
+
+
+def test_https_at_a_port_for_plain_http_names_the_scheme() -> None:
+    with Pangolin() as server:
+        link = open_connection(server.url.replace("http:", "https:"), server.key, QUICK)
+        with pytest.raises(PicError, match="begin the URL with http://"):
+            link.send("GET", SITES)
