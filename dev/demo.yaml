@@ -32,7 +32,8 @@ kind: Ingress
 metadata:
   name: admin
   namespace: apps
-  annotations: {pangolin.ingress.k8s.io/sso-roles: Member}
+  annotations:
+    pangolin.ingress.k8s.io/sso-roles: Member
 spec:
   ingressClassName: pangolin
   rules:
