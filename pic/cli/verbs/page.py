@@ -3,9 +3,11 @@
 import argparse
 import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from pic.cli import common
 from pic.cli.review import file_flags, file_summary, reporting
+from pic.cli.review.offline_target import choose_target
 from pic.cli.verbs import history
 from pic.core import wording
 from pic.core.errors import SettingsError
@@ -82,6 +84,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     reporting.check_sources(options)
     stack, config = common.load(options, environment, offline=options.offline)
     stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
+    stack_status = replace(stack_status, context=choose_target(options, stack_status.context))
     explainer = explanation_inputs.explainer(stack_status.context)
     if explainer.snapshot.schema.partial_list and not options.quick:
         planned = stack_status.context
