@@ -22,8 +22,8 @@ for installer in pip uv; do
   echo "$installer has installed pic beside $after"
 done
 
-with_uv --constraint <(grep -oE '^(pytest|pytest-xdist|syrupy|hypothesis|dnspython)==\S+' requirements-dev.txt) \
-  pytest pytest-xdist syrupy hypothesis dnspython
+with_uv --constraint <(grep -oE '^(pytest|pytest-cov|pytest-xdist|syrupy|hypothesis|dnspython)==\S+' requirements-dev.txt) \
+  pytest pytest-cov pytest-xdist syrupy hypothesis dnspython
 run_tests() { "$folder/uv/bin/python" -m pytest -q "$@"; }
 
 run_tests tests/program tests/unit/engine/drive tests/unit/package tests/unit/targets/{base,*/provider}

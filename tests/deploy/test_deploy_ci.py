@@ -202,7 +202,8 @@ def test_everything_is_pinned() -> None:
 
     assert actions
     pinned = re.compile(r"[a-z-]+/[a-z-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+")
-    assert {action for action in actions if not pinned.fullmatch(action)} == {PIC}
+    local_files = {PIC, "./.github/workflows/test.yml"}
+    assert {action for action in actions if not pinned.fullmatch(action)} == local_files
     assert {job["runs-on"] for job in jobs().values()} == {"ubuntu-24.04"}
     assert versions == {PULUMI}
     assert names == {"python:3.12.12-bookworm", f"pulumi/pulumi-python-3.12:{PULUMI}"}

@@ -11,7 +11,6 @@ import pytest
 import yaml
 
 from dev.programs import actionlint
-from dev.workspace import ROOT
 from pic.cli.project_files import pipeline_files, single_workflows
 from pic.core import origin
 from pic.core.errors import SettingsError
