@@ -15,6 +15,17 @@ from pic.core.json_values import Raw, integer, text
 # Stands for a named port of a Service that the files of a review lack. It is never deployed.
 UNKNOWN_PORT = 0
 
+# The scheme that each word of `appProtocol` and of the annotation `backend-scheme` stands for, in
+# lower case. The words below kubernetes.io are those of Kubernetes, and the others those that
+# people write. WebSockets begin as HTTP requests.
+SCHEME_WORDS = {
+    **dict.fromkeys(("http", "ws", "kubernetes.io/ws"), "http"),
+    **dict.fromkeys(("https", "tls", "ssl", "wss", "kubernetes.io/wss", "grpcs"), "https"),
+    # HTTP/2 without TLS, as gRPC uses it. The field `method` of the CRD has no value for it.
+    **dict.fromkeys(("h2c", "grpc", "http2", "kubernetes.io/h2c"), "h2c"),
+}
+ALLOWED_SCHEMES = "http, https or h2c"
+
 
 class MatchType(StrEnum):
     """How Pangolin's proxy compares the path of a request with the path of a backend.

@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
-from pic.model.backends import UNKNOWN_PORT, Backend, HealthCheck
+from pic.model.backends import SCHEME_WORDS, UNKNOWN_PORT, Backend, HealthCheck
 from pic.model.ingress import (
     Ingress,
     IngressBackend,
@@ -45,17 +45,6 @@ _HIGHEST_PORT = 65535
 _TCP = "TCP"
 _HTTPS_PORT = 443
 _HTTPS_NAME = "https"
-
-# The words of `appProtocol` that say which scheme a port speaks, in lower case. The words below
-# kubernetes.io are those of Kubernetes, and the others those that people write. WebSockets begin as
-# HTTP requests.
-_SCHEMES = {
-    **dict.fromkeys(("http", "ws", "kubernetes.io/ws"), "http"),
-    **dict.fromkeys(("https", "tls", "ssl", "wss", "kubernetes.io/wss", "grpcs"), "https"),
-    # HTTP/2 without TLS, as gRPC uses it. The field `method` of the CRD has no value for it.
-    **dict.fromkeys(("grpc", "http2", "h2c", "kubernetes.io/h2c"), "h2c"),
-}
-
 
 # What decides the scheme of a backend.
 BY_ANNOTATION = "annotation pangolin.ingress.k8s.io/backend-scheme"
@@ -257,10 +246,17 @@ class Resolver:
         `pic:backendScheme`. A remark is added if the scheme may be wrong. HTTP/2 without TLS raises
         `BackendError`, unless the target can forward it (`h2c`).
         """
+        if annotated_scheme == "h2c" and not self.h2c:
+            raise BackendError(
+                Reason.UNSUPPORTED_PROTOCOL,
+                f"{PREFIX}backend-scheme asks for HTTP/2 without TLS, which the operator cannot"
+                f" forward. {wording.choose_api(begins_sentence=True)}, or use a port that speaks"
+                " HTTP or HTTPS and change the annotation",
+            )
         if annotated_scheme:
             return Resolved(Backend(address, port_number, annotated_scheme))
         word = port.app_protocol.strip().lower()
-        scheme = _SCHEMES.get(word)
+        scheme = SCHEME_WORDS.get(word)
         if scheme == "h2c" and not self.h2c:
             raise BackendError(
                 Reason.UNSUPPORTED_PROTOCOL,

@@ -16,7 +16,7 @@ from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
-from pic.model.backends import HealthCheck, RewriteType
+from pic.model.backends import ALLOWED_SCHEMES, SCHEME_WORDS, HealthCheck, RewriteType
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
@@ -319,7 +319,7 @@ class _Reader:
             sso=self.login(),
             block_access=self.protection("block-access", "pic blocks all access"),
             path_regex=self.state("path-regex") is Switch.ON,
-            scheme=self.value("backend-scheme", _scheme, "http or https"),
+            scheme=self.value("backend-scheme", _scheme, ALLOWED_SCHEMES),
             access=self.access(namespace, inherited),
             health=self.health(),
             rewrite=self.rewrite(),
@@ -597,7 +597,5 @@ def _subdomain(value: str) -> str:
 
 
 def _scheme(value: str) -> str:
-    """Return "http" or "https"; "" for any other value."""
-    # The CRD has no h2c. It has tcp and udp, but pic declares only HTTP resources.
-    word = value.lower()
-    return word if word in ("http", "https") else ""
+    """Return the scheme that a word stands for; "" for an unknown word."""
+    return SCHEME_WORDS.get(value.lower(), "")

@@ -1,7 +1,7 @@
 """Lists the annotations of pic. docs/annotations.md is generated from the table `KEYS`."""
 
 from pic.core.frozen import frozen
-from pic.model.backends import RewriteType
+from pic.model.backends import SCHEME_WORDS, RewriteType
 from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.sources.foreign import peers
@@ -116,7 +116,7 @@ KEYS = (
         "true, false",
         "true treats ImplementationSpecific paths as regular expressions",
     ),
-    Key("backend-scheme", "http, https", "sets the scheme of the backends"),
+    Key("backend-scheme", ", ".join(SCHEME_WORDS), "sets the scheme of the backends"),
     *_ACCESS_KEYS,
     *(
         Key(

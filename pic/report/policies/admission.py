@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.backends import RewriteType
+from pic.model.backends import ALLOWED_SCHEMES, SCHEME_WORDS, RewriteType
 from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
@@ -358,7 +358,7 @@ _GRAMMAR = (
     ("require-login", _IS_SWITCH, "true or false"),
     ("block-access", _IS_SWITCH, "true or false"),
     ("path-regex", _IS_SWITCH, "true or false"),
-    ("backend-scheme", "{}.lowerAscii() in ['http', 'https']", "http or https"),
+    ("backend-scheme", f"{{}}.lowerAscii() in {cel.texts(sorted(SCHEME_WORDS))}", ALLOWED_SCHEMES),
     # Of access as code, it judges what a regular expression can.
     ("sso-roles", _SOME_NAME, "names, separated by commas"),
     ("sso-users", _SOME_NAME, "names, separated by commas"),

@@ -95,7 +95,7 @@ def test_every_annotation_is_read() -> None:
         ("sso", "maybe", IngressOptions(sso=True)),
         ("block-access", "maybe", IngressOptions(block_access=True)),
         ("path-regex", "maybe", IngressOptions(holds=True)),
-        ("backend-scheme", "h2c", IngressOptions(holds=True)),
+        ("backend-scheme", "tcp", IngressOptions(holds=True)),
         ("sso-roles", " , ", IngressOptions(sso=True, holds=True)),
         ("sso-users", "a\x00b", IngressOptions(sso=True, holds=True)),
         ("whitelist-emails", "a@example.com, b", IngressOptions(holds=True)),
