@@ -31,7 +31,7 @@ def post(transport: Transport, subject: Owner, level: Level, reason: str, messag
 
 
 def warn(transport: Transport, warning: EventText, since: str = "") -> None:
-    """Create the Event for a warning, unless the API server still has it.
+    """Create the Event for a warning or a doubt, unless the API server still has it.
 
     The name of the Event derives from its text, so a second creation is a conflict, not a copy.
     With `since`, the time at which the warning appeared, one that has ended and returned is new.
@@ -40,7 +40,7 @@ def warn(transport: Transport, warning: EventText, since: str = "") -> None:
         StatusError: The API server answered with an error status other than a conflict.
         ClusterError: No answer arrived.
     """
-    body = _body(Level.WARNING, warning.reason, warning.text)
+    body = _body(warning.level, warning.reason, warning.text)
     try:
         _create(transport, warning.ingress, body, warning.digest + re.sub(r"\D", "", since))
     except StatusError as error:

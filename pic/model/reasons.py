@@ -110,6 +110,14 @@ class Reason(StrEnum):
             " approve it with its current digest."
         ),
     )
+    ADDRESS_GUESS = _normal(
+        "AddressGuess",
+        "The record in Pi-hole has the address in pic:piholeTargetIp, which is usually that of your"
+        " ingress controller. But the Ingress has a class of pic, so that controller may not serve"
+        " the host.",
+        "Set the annotation pihole.io/target-ip to an address that serves the host, such as that"
+        " of Pangolin. Or remove the annotation pihole.io/register.",
+    )
     ALLOW_LIST_BYPASSED = _warning(
         "AllowListBypassed",
         "Your ingress controller or Gateway protects a route of this host with an address allow"
@@ -262,8 +270,8 @@ class Reason(StrEnum):
     )
     FOREIGN_ANNOTATION = _normal(
         "ForeignAnnotation",
-        "The Ingress has annotations of another ingress controller, such as ingress-nginx."
-        " Pangolin does not apply them.",
+        "The Ingress or its Service has annotations of another ingress controller, such as"
+        " ingress-nginx. Pangolin does not apply them.",
         lambda: (
             "Use the replacements that the message names, or remove the annotations."
             f" `{wording.command('plan')} --from CONTROLLER` lists all replacements."
@@ -923,7 +931,7 @@ class Reason(StrEnum):
         "The port of the Service speaks HTTP/2 without TLS, as gRPC does. A Pangolin operator"
         " cannot forward that.",
         "Offer HTTP or HTTPS on a port, or set the annotation"
-        " pangolin.ingress.k8s.io/backend-scheme.",
+        " pangolin.ingress.k8s.io/backend-scheme to http or https.",
         Fate.HELD,
     )
     UNTRACKED_ORPHAN = _warning(

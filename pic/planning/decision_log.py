@@ -25,10 +25,12 @@ class DecisionLog(NoticeLog):
 
     Attributes:
         desired: The desired state from which the plan was made. `plan.build` sets it at the end.
+        details: The notices that the plan leaves out, because others sum them up.
     """
 
     def __init__(self) -> None:
         self.desired = Desired()
+        self.details: set[Notice] = set()
         self._notices: dict[Notice, None] = {}
         self._topics: set[object] = set()
         self._service_notice_counts: Counter[tuple[Ref, Reason]] = Counter()
@@ -61,8 +63,13 @@ class DecisionLog(NoticeLog):
         if self._topics.isdisjoint(topics):
             self.put(notice)
 
+    def put_detail(self, notice: Notice) -> None:
+        """Add a notice to `details`."""
+        self.details.add(notice)
+
     def clear(self) -> None:
         """Forget all that was logged, before a plan is made again."""
+        self.details.clear()
         self._notices.clear()
         self._topics.clear()
         self._service_notice_counts.clear()

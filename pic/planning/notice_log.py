@@ -36,6 +36,9 @@ class NoticeLog:
         of object and key for each misplaced annotation that it names.
         """
 
+    def put_detail(self, notice: Notice) -> None:
+        """Add a notice that a plan leaves out, because another notice sums it up."""
+
     def keep(self, subject: Key | str, decision: object) -> None:
         """Record what a step has decided about a source or a host."""
 

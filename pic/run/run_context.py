@@ -11,6 +11,8 @@ from pic.backend.state import StackState
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import refuses_everyone
 from pic.model.published import DetailLevel, HostReading, PublicResource
@@ -96,12 +98,23 @@ class RunContext:
     @property
     def warnings(self) -> tuple[EventText, ...]:
         """The warnings to report as Events at their Ingresses; none with `pic:events: false`."""
+        return event_texts.warnings(self.plan.notices, self.event_sources, self.plan.held)
+
+    @property
+    def doubts(self) -> list[Notice]:
+        """The doubts about the hosts and DNS records that this run creates or changes."""
+        from pic.planning.doubts import select_doubts  # noqa: PLC0415 - an idle run has none
+
+        return select_doubts(self.plan, self.log.details, self.changes)
+
+    @property
+    def event_sources(self) -> list[Ingress]:
+        """The sources that can get Events; none with `pic:events: false`."""
         if not self.settings.events:
-            return ()
+            return []
         # The API server creates nothing in a namespace that is being deleted.
         going = self.going_namespaces
-        ingresses = (it for it in self.snapshot.ingresses if it.namespace not in going)
-        return event_texts.warnings(self.plan.notices, ingresses, self.plan.held)
+        return [source for source in self.snapshot.ingresses if source.namespace not in going]
 
     @property
     def going_namespaces(self) -> frozenset[str]:

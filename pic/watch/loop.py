@@ -15,6 +15,7 @@ from pic.core.errors import ClusterError, TargetError
 from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.model.plan import Plan
+from pic.planning.doubts import drop_doubts
 from pic.run import plan_log
 from pic.watch import memory, presence, schedule
 from pic.watch.evaluation import Evaluator
@@ -419,7 +420,8 @@ class Loop:
     def _report(self, plan: Plan, removals: int) -> None:
         notices = [*plan.notices, *self.evaluator.config.remarks]
         values = self.evaluator.found.invalid_values
-        lines = plan_log.lines(notices, plan.held, values, self.renderer)
+        # The run that writes a host reports the doubts about it.
+        lines = plan_log.lines(drop_doubts(notices), plan.held, values, self.renderer)
         is_whole = all(read_failure.partly for read_failure in plan.unread)
         self._journal.planned(lines, is_whole=is_whole)
         self._journal.read_targets(plan.unread)

@@ -19,6 +19,7 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.notices import Held, acknowledging
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
+from pic.planning.doubts import select_doubts
 from pic.planning.guard import refusals as guard
 from pic.report.layout import blocks
 from pic.report.plans import notice_blocks, text
@@ -123,7 +124,9 @@ class Dialogue:
         review = reviews.of_stack(review, context.settings)
         width = screen.width(sys.stderr)
         view = View(verbose=self.options.verbose, width=width, kind=review.kind)
-        proposal = text.render_proposal(review, view)
+        proposal = text.render_proposal(
+            review, view, select_doubts(plan, context.log.details, changes)
+        )
         self._write(f"\n{proposal}\n")
         self.has_shown = True
 

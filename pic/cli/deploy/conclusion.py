@@ -17,12 +17,14 @@ from pic.core.errors import (
     FailedError,
     TargetError,
 )
+from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
 from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
 from pic.planning.changes import Changes
 from pic.planning.classification import classify, newly_public
 from pic.planning.decision_log import FullDecisionLog
+from pic.planning.doubts import drop_doubts, is_doubt
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import sentence
 from pic.report.plans import accounts
@@ -293,11 +295,11 @@ def _log_outcome(
     output: Output, context: RunContext, result: DeployResult, outcome: Outcome
 ) -> None:
     """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
-    notices = [*context.config.remarks, *context.plan.notices]
+    notices = [*context.config.remarks, *drop_doubts(context.plan.notices), *context.doubts]
     _show_notices(output, context, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
     known = {text_report.notice_text(notice) for notice in notices}
-    known.add(text_report.more_notices(len(notices) - text_report.SHOWN_NOTICES))
+    known.update(text for _, text in plan_messages.messages(context, None, None))
     for warning in outcome.warnings:
         if warning not in known:
             logs.log(logs.WARN, warning)
@@ -336,9 +338,10 @@ def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
 
 
 def _show_notices(output: Output, context: RunContext, notices: Sequence[Notice]) -> None:
-    """Give a log one line for each notice, and a person the warnings in blocks."""
+    """Give a log one line for each notice, and a person the warnings and doubts in blocks."""
     if not (output.log_only or output.options.log_format):
-        _print_warnings(output, context, _warnings(context.plan, notices))
+        doubts = () if output.was_shown else filter(is_doubt, notices)
+        _print_warnings(output, context, [*_warnings(context.plan, notices), *doubts])
         return
     held = context.changes.held if output.log_only else ()
     values = plan_log.invalid_values(notices, context.snapshot.ingresses)

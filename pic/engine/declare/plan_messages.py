@@ -3,12 +3,15 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.text import visible
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.engine.prepare.repair import Untracked
-from pic.model.notices import Level, Notice
+from pic.model.notices import Level, Notice, Reason
 from pic.model.plan import record_id
 from pic.planning.changes import Changes
+from pic.planning.doubts import drop_doubts
 from pic.report.layout import groups, shares
 from pic.report.plans import engine_plan
 from pic.report.plans import review as reviews
@@ -35,13 +38,14 @@ class PlanView:
 
 def messages(context: RunContext, final: FinalPlan | None, view: PlanView | None) -> list[Message]:
     """Return what a pass logs, in its order: only the notices without a final plan or a view."""
-    notices = [*context.config.remarks, *context.plan.notices]
+    notices = [*context.config.remarks, *drop_doubts(context.plan.notices)]
     held = context.changes.held
     if final is None or view is None:
         found = list(_of_notices(notices))
     else:
         found = [
             *_of_notices(groups.besides(held, notices)),
+            *_list_notices(context.doubts, Level.NORMAL),
             _of_changes(context, final, view),
             (Level.WARNING, text_report.render_held(held)),
         ]
@@ -54,13 +58,31 @@ def _literal(text: str) -> str:
 
 
 def _of_notices(notices: Iterable[Notice]) -> Iterator[Message]:
+    """Yield notices, with one line for all objects that may be meant for other stacks."""
+    ignored = []
+    others = []
+    for notice in notices:
+        if notice.reason is Reason.OBJECT_IGNORED and notice.level is Level.NORMAL:
+            ignored.append(notice)
+        else:
+            others.append(notice)
+    yield from _list_notices(others, Level.WARNING)
+    if len(ignored) == 1:
+        yield Level.NORMAL, text_report.notice_text(ignored[0])
+    elif ignored:
+        objects = groups.Group(Level.NORMAL, Reason.OBJECT_IGNORED, tuple(ignored)).objects
+        line = f"this stack ignores {objects}. For the reasons, see {wording.command('plan')}"
+        yield Level.NORMAL, visible(f"{Reason.OBJECT_IGNORED}: {line}")
+
+
+def _list_notices(notices: Iterable[Notice], level_of_rest: Level) -> Iterator[Message]:
     """Yield notices, warnings first. If there are many, namespaces share the log."""
     ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
     most = text_report.SHOWN_NOTICES
     for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
         yield notice.level, text_report.notice_text(notice)
     if len(ordered) > most:
-        yield Level.WARNING, text_report.more_notices(len(ordered) - most)
+        yield level_of_rest, text_report.more_notices(len(ordered) - most)
 
 
 def _of_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Message:

@@ -256,6 +256,7 @@ async def register(
     changes = context.changes
     leaving = [*(move.live for move in changes.moved), *changes.removed]
     finalizers.report(context.transport, leaving, checks.info)
+    await _post_doubts(context, hooks, checks)
     warning = asyncio.ensure_future(_warn(context, hooks, checks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
@@ -396,6 +397,14 @@ async def _warn(context: RunContext, hooks: Hooks, checks: Checks) -> None:
     unreported = event_texts.unreported(context.warnings, context.reported_warnings)
     if unposted := await hooks.warn(unreported, context.snapshot.now):
         checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
+
+
+async def _post_doubts(context: RunContext, hooks: Hooks, checks: Checks) -> None:
+    """Post doubts as Events before the writes, since no run shows them once a host is written."""
+    texts = event_texts.word_doubts(context.doubts, context.event_sources)
+    # Without a time in its name, the Event of a repeated attempt is a conflict and no copy.
+    if unposted := await hooks.warn(texts, since=""):
+        checks.info(f"{unposted} remarks could not be posted as Events at their Ingresses")
 
 
 def _stop_if_refused(engine_pass: EnginePass, checks: Checks) -> None:

@@ -21,6 +21,7 @@ from pic.planning.dns.addresses import Statuses
 from pic.planning.dns.requests import (
     DnsRequest,
     DnsRequests,
+    doubt_address,
     hides_hosts,
     lacks_listeners,
     report_misplaced,
@@ -274,7 +275,14 @@ class _RecordPlanner:
         for address in addresses:
             record = Record(host, address, owners, held=held, proxy=winner.proxy_at(address))
             if self._may_declare(record, winner.ingress):
+                self._report_doubts(agreeing)
                 yield record
+
+    def _report_doubts(self, requests: Sequence[DnsRequest]) -> None:
+        """Tell each source of a record if its address may not serve that source."""
+        for request in requests:
+            if doubt := doubt_address(request, self._settings):
+                self._notices.add(request.ingress, doubt)
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get the DNS record of a host, and warn the source."""

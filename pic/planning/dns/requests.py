@@ -449,6 +449,28 @@ def _addresses(
     return tuple(str(address) for address in addresses)
 
 
+def doubt_address(request: DnsRequest, settings: Settings) -> Problem | None:
+    """Return a remark if a record takes the default address, but only Pangolin serves its host."""
+    ingress = request.ingress
+    if request.status or not request.addresses or ingress.annotations.get(TARGET_IP) is not None:
+        return None
+    address = request.addresses[0]
+    if ingress.route or address == settings.ingress_status:
+        return None  # A Gateway serves the host, or the address is Pangolin's own.
+    class_name = selection.class_of(ingress)
+    if class_name.partition("-")[0] != selection.OWN_CLASS:
+        # pic may expose a class such as nginx whose controller still runs.
+        has_controller = ingress.addresses and not ingress.has_own_address
+        if has_controller or not selection.is_ours(class_name, settings):
+            return None
+    message = (
+        f"the DNS record has the default address {address}, but pic knows no ingress controller"
+        f" that serves the class {class_name[:MOST_SHOWN]}. Set {TARGET_IP} to an address that"
+        f" serves the host, or remove {REGISTER}"
+    )
+    return Problem(Reason.ADDRESS_GUESS, message, request.host)
+
+
 def _why_forbidden(addresses: Iterable[_Address], settings: Settings) -> str:
     """Return why no record may have one of these addresses; empty if all are allowed."""
     for address in addresses:

@@ -24,13 +24,16 @@ from pic.model.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.model.notices import Problem, ProblemError, Reason
+from pic.model.notices import Notice, Problem, ProblemError, Reason
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences
+from pic.planning.sources.foreign import foreign_annotations
+from pic.planning.sources.foreign.foreign_annotations import SCHEME_TOPICS, ForeignAnnotation
+from pic.planning.sources.foreign.table import Topic
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
 from pic.settings import addresses
 from pic.settings.parse import Settings
@@ -60,11 +63,13 @@ class Resolved(NamedTuple):
 
     Attributes:
         scheme_origin: What decided the scheme.
+        foreign: The annotations of other controllers that the Service has for this port.
     """
 
     target: Backend
     remark: Problem | None = None
     scheme_origin: str = BY_ANNOTATION
+    foreign: tuple[ForeignAnnotation, ...] = ()
 
 
 @frozen
@@ -160,7 +165,8 @@ class Resolver:
         port = _find_port(service, backend.port, self.protocol)
         number = _pod_port(service, port) if service.headless else port.port
         address = self._address(name, service.namespace)
-        return self._resolved(address, _checked_port(number, name), name, port, scheme)
+        resolved = self._resolved(address, _checked_port(number, name), name, port, scheme)
+        return _add_foreign(resolved, service, port)
 
     def _of_external_service(
         self, service: Service, backend: ServiceBackend, scheme: str | None
@@ -174,7 +180,8 @@ class Resolver:
             port = _find_port(service, backend.port, self.protocol)
         number = _checked_port(port.port, service.name)
         self._check_allowed(service, address, number)
-        return self._resolved(address, number, service.name, port, scheme)
+        resolved = self._resolved(address, number, service.name, port, scheme)
+        return _add_foreign(resolved, service, port)
 
     def check_probes(
         self, backends: Iterable[IngressBackend | None], namespace: str, check: HealthCheck | None
@@ -281,6 +288,13 @@ class Resolver:
         return Resolved(
             Backend(address, port_number, scheme), remark, wording.setting("backendScheme")
         )
+
+
+def _add_foreign(resolved: Resolved, service: Service, port: ServicePort) -> Resolved:
+    """Return a backend with what its Service asks of other controllers."""
+    if not service.foreign:
+        return resolved
+    return resolved._replace(foreign=foreign_annotations.read_for_port(service, port))
 
 
 def _usable(backend: IngressBackend | None) -> ServiceBackend:
@@ -556,7 +570,9 @@ class Routes:
         if rewrite and (why := paths.unrewritable(match)):
             self.leave_out(claim.ingress, Reason.INVALID_PATH, f"{where} {why}")
             return
-        for backend, remark, origin in resolved:
+        for written, resolution in zip(backends, resolved, strict=True):
+            self._report_foreign(claim.ingress, written, resolution, is_rewritten=bool(rewrite))
+            backend, remark, origin, _ = resolution
             if remark:
                 located = replace(remark, message=f"{where}: {remark.message}", host=self.host)
                 self.notices.add(claim.ingress, located)
@@ -577,6 +593,33 @@ class Routes:
             target = paths.rewritten(target, match, rewrite)
             scheme_origin = _scheme_origin_behind_proxy(claim.ingress) or origin
             self.routes.append(Route(target, match, claim.ingress, where, scheme_origin))
+
+    def _report_foreign(
+        self,
+        source: Ingress,
+        backend: IngressBackend | None,
+        resolved: Resolved,
+        *,
+        is_rewritten: bool,
+    ) -> None:
+        """Report the protocols and rewrites of other controllers that nothing has replaced."""
+        if source.gateway or source.controller:
+            return  # The proxy speaks to the backend, as it does without pic.
+        on_source = foreign_annotations.read(source.annotations)
+        if not (on_source or resolved.foreign):
+            return
+        topics: set[Topic] = set()
+        if resolved.scheme_origin not in (BY_ANNOTATION, BY_PORT):
+            topics |= SCHEME_TOPICS
+        if not is_rewritten:
+            topics.add(Topic.REWRITE)
+        reason = Reason.FOREIGN_ANNOTATION
+        if message := foreign_annotations.describe_losses(on_source, topics):
+            # A plan has one remark for all foreign annotations of the source itself.
+            self.notices.put_detail(Notice(reason, source.about, message, self.host))
+        service = _usable(backend).service
+        if message := foreign_annotations.describe_losses(resolved.foreign, topics, service):
+            self.report(source, reason, message)
 
     def leave_out(self, source: Ingress, reason: Reason, message: str) -> None:
         """Note and report that a path of a source is left out."""

@@ -280,11 +280,12 @@ def _held(review: Review) -> str:
     return render_held(held, wording.current().for_stack(review.stack).how_to_approve)
 
 
-def render_proposal(review: Review, view: View) -> str:
-    """Return what a user reads before a question: held changes, warnings, changes and counts."""
+def render_proposal(review: Review, view: View, doubts: Sequence[Notice] = ()) -> str:
+    """Return what a user reads before a question: holds, warnings, changes, doubts and counts."""
     return _joined(
         render_held(review.changes.held),
         _warnings_and_changes(review, view),
+        _notes(doubts, view),
         summary.totals(review),
     )
 

@@ -5,7 +5,7 @@ where it plainly asks for nothing.
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
@@ -13,7 +13,7 @@ from functools import cache, lru_cache
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.access import DENY
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Service, ServicePort
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.ports import Port
@@ -79,6 +79,14 @@ _VERBATIM = frozenset(
 )
 # The ways to match a path that are neither an expression nor the usual prefix.
 OTHER_MATCHERS = frozenset({"exact", "begin", "path"})
+
+# Without the annotations of these topics, a backend may get requests that it cannot answer.
+SCHEME_TOPICS = frozenset({Topic.SCHEME, Topic.PASSTHROUGH})
+_BACKEND_TOPICS = SCHEME_TOPICS | {Topic.REWRITE}
+# These keys name ports of a Service: Contour's in a list, and those of GKE and ngrok in a JSON map.
+_NAMES_PORTS = re.compile(r"/(upstream-protocol\.|app-protocols$)")
+_PORT_WITH_PROTOCOL = re.compile(r'"([a-z0-9-]*)"\s*:\s*"(\w+)"')
+_PORT_LIST = re.compile(r"[a-z0-9,\s-]+")
 
 _OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled", "[]"})
 # Values that ask for no more than what happens here anyway.
@@ -179,9 +187,9 @@ def kept(key: str, value: object) -> str | None:
 def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> str:
     """Return what a snapshot stores of a proxy's annotation; empty if its value does not matter.
 
-    An allow list that admits everyone becomes 0.0.0.0/0, and aliases become a list of hosts. A
-    value that may restrict visitors becomes a summary with a hash. `row` describes the annotation
-    in pic's table.
+    An allow list that admits everyone becomes 0.0.0.0/0, and aliases become a list of hosts.
+    Protocols by port become a list of ports. A value that may restrict visitors becomes a summary
+    with a hash. `row` describes the annotation in pic's table.
     """
     if not asks(row.topic, text):
         if row.topic is Topic.ALLOWED:
@@ -189,6 +197,8 @@ def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> 
         # A value that turns nothing on is a known word such as "optional", so it is no secret.
         value_matters = not row.listed or row.topic in (Topic.CERTIFICATE, Topic.REGEX)
         return text if value_matters else ""
+    if row.topic is Topic.SCHEME and (ports := _parse_ports(row.key, text)) is not None:
+        return ",".join(ports) + ","
     if row.harmless and row.topic is not Topic.HOST:
         return ""
     from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
@@ -197,6 +207,30 @@ def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> 
         # The final comma tells a host named "true" or "false" from a boolean.
         return "".join(f"{host}," for host in values.hosts(row.key, text))
     return values.kept(controller, row, text)
+
+
+def _parse_ports(key: str, value: str) -> list[str] | None:
+    """Return the ports to which an annotation gives another protocol than HTTP; None for all."""
+    # A snapshot has "true" in place of a value that it does not store.
+    if not _NAMES_PORTS.search(key) or value == "true":
+        return None
+    if protocols := _PORT_WITH_PROTOCOL.findall(value):
+        ports = [port for port, protocol in protocols if asks(Topic.SCHEME, protocol)]
+        # Only the single port of a Service may have no name.
+        return None if "" in ports else ports
+    if _PORT_LIST.fullmatch(value):
+        return value.replace(",", " ").split()
+    return None
+
+
+def read_for_port(service: Service, port: ServicePort) -> tuple[ForeignAnnotation, ...]:
+    """Return the foreign annotations of a Service, without those that name only other ports."""
+    annotations = {}
+    for key, value in service.foreign:
+        ports = _parse_ports(key, value)
+        if ports is None or port.name in ports or str(port.port) in ports:
+            annotations[key] = value
+    return read(annotations)
 
 
 def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
@@ -219,7 +253,7 @@ def kept_at_backend(key: str, value: object) -> str | None:
 
 @lru_cache(maxsize=4096)
 def _is_read_at_backend(key: str) -> bool:
-    """Say whether some controller obeys this annotation on the backend Service of a route."""
+    """Say whether this annotation names a backend Service's protocol, or is obeyed there."""
     match = find(key)
     if match is None:
         return False
@@ -228,6 +262,8 @@ def _is_read_at_backend(key: str) -> bool:
     # `OPT_OUT` is `enabled: "false"`, which only says that the Service itself is not exposed.
     if controller is balancers.LOAD_BALANCERS or row.topic is Topic.OPT_OUT:
         return False
+    if row.topic is Topic.SCHEME:
+        return True
     if controller is proxies.TRAEFIK:
         return "/service." in key.lower()
     controllers_with_prefix = (it for it in CONTROLLERS if key.startswith(it.prefixes))
@@ -548,12 +584,36 @@ def without_effect(foreign: Sequence[ForeignAnnotation], reported: Sequence[str]
     ]
     if not lost:
         return None
+    problem = Problem(Reason.FOREIGN_ANNOTATION, _word_losses(lost))
+    others = [found for found in lost if found.row.topic not in _BACKEND_TOPICS]
+    if len(others) == len(lost):
+        return problem
+    return replace(problem, without_doubts=_word_losses(others))
+
+
+def describe_losses(
+    foreign: Sequence[ForeignAnnotation], topics: Collection[Topic], service: str = ""
+) -> str:
+    """Return a message on the annotations of some topics that ask for something; else "".
+
+    `service` is the name of the Service that has them, unless the source does.
+    """
+    lost = [
+        found
+        for found in foreign
+        if found.row.topic in topics and found.effect is AnnotationEffect.LOST
+    ]
+    return _word_losses(lost, service)
+
+
+def _word_losses(lost: Sequence[ForeignAnnotation], service: str = "") -> str:
+    """Return a message that lists annotations with their replacements; empty without any."""
+    if not lost:
+        return ""
     parts = [f"{found.key} ({_consequence(found)})" for found in lost[:MOST_KEYS]]
     rest = f"; and {len(lost) - MOST_KEYS} more" if len(lost) > MOST_KEYS else ""
-    return Problem(
-        Reason.FOREIGN_ANNOTATION,
-        f"these annotations have no effect with pic: {'; '.join(parts)}{rest}",
-    )
+    place = f" of Service {service}" if service else ""
+    return f"these annotations{place} have no effect with pic: {'; '.join(parts)}{rest}"
 
 
 def _consequence(found: ForeignAnnotation) -> str:

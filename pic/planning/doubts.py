@@ -1,0 +1,65 @@
+"""Decides which remarks are doubts, and when a deployment shows them. No I/O.
+
+A *doubt* is a remark that a host may not work. Many users never read a plan, so a deployment shows
+the doubts about what it creates or changes. That needs no memory of earlier runs.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from pic.model.notices import Notice, Reason
+from pic.model.plan import Plan
+from pic.planning.changes import Changes
+
+_REASONS = frozenset(
+    {
+        Reason.ADDRESS_GUESS,
+        Reason.APP_PROTOCOL_IGNORED,
+        Reason.FOREIGN_ANNOTATION,
+        Reason.SCHEME_GUESS,
+    }
+)
+
+
+def is_doubt(notice: Notice) -> bool:
+    """Say whether a notice is a doubt. The list of a whole source's foreign annotations is none."""
+    return notice.reason in _REASONS and notice.host is not None
+
+
+def drop_doubts(notices: Iterable[Notice]) -> Iterator[Notice]:
+    """Yield the notices that a deployment logs whatever it changes."""
+    for notice in notices:
+        if notice.without_doubts:
+            yield replace(notice, message=notice.without_doubts)
+        elif notice.without_doubts is None and not is_doubt(notice):
+            yield notice
+
+
+def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> list[Notice]:
+    """Return the doubts about the hosts and DNS records that a run creates or changes, sorted.
+
+    Args:
+        plan: What the run declares.
+        details: The notices that the plan only sums up.
+        changes: What the run changes.
+    """
+    # A held host keeps its backends, even if the run blocks it.
+    planned_hosts = {resource.host for resource in plan.resources if not resource.held}
+    written = [resource for resource in changes.written if resource.host in planned_hosts]
+    written_hosts = {resource.host for resource in written}
+    written_sources = {owner.about for resource in written for owner in resource.owners}
+    written_records = {record.host for record in changes.records.written}
+
+    def is_due(doubt: Notice) -> bool:
+        # This covers a DNS record after a change of class, which changes only the host.
+        if doubt.host in written_hosts:
+            return True
+        if doubt.reason is not Reason.ADDRESS_GUESS:
+            return False
+        if doubt.host in written_records:
+            return True
+        # A name that only Pi-hole has goes with the hosts of its Ingress.
+        return doubt.host not in planned_hosts and doubt.about in written_sources
+
+    doubts = filter(is_doubt, (*plan.notices, *details))
+    return sorted(filter(is_due, doubts), key=lambda doubt: doubt.order)
