@@ -45,8 +45,8 @@ def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> li
     """
     # A held host keeps its backends, even if the run blocks it.
     planned_hosts = {resource.host for resource in plan.resources if not resource.held}
-    written = [resource for resource in changes.written if resource.host in planned_hosts]
-    written_hosts = {resource.host for resource in written}
+    written_hosts = planned_hosts.intersection(resource.host for resource in changes.written)
+    written = (resource for resource in plan.resources if resource.host in written_hosts)
     written_sources = {owner.about for resource in written for owner in resource.owners}
     written_records = {record.host for record in changes.records.written}
 

@@ -47,3 +47,22 @@ def test_an_ingress_gets_an_event_for_each_change_and_a_warning_only_once(stage:
     again = stage.pic("up")
     assert (again.is_idle, again.err) == (True, "")
     assert stage.events() == []
+
+
+def test_pulumi_up_shows_and_posts_a_doubt_once(stage: Stage) -> None:
+    # The port is that of Argo CD's chart.
+    ports = [{"name": "https", "port": 443, "targetPort": 8080}]
+    traefik = {"traefik.ingress.kubernetes.io/service.serversscheme": "https"}
+    stage.cluster.apply("Service", stage.name, "argocd", {"ports": ports}, traefik)
+    spec = stage.ingress("web", "www")["spec"]
+    [path] = spec["rules"][0]["http"]["paths"]
+    path["backend"]["service"] = {"name": "argocd", "port": {"number": 443}}
+    stage.cluster.apply("Ingress", stage.name, "web", spec)
+
+    logs = [" ".join(stage.up().remarks) for _ in range(2)]
+    print(logs, stage.plane.kubectl("describe", "ingress", "web", "--namespace", stage.name))
+
+    assert ["SchemeGuess" in log for log in logs] == [True, False]
+    assert [event[:2] for event in stage.events()] == [
+        ("Normal", reason) for reason in ("Created", "ForeignAnnotation", "SchemeGuess")
+    ]

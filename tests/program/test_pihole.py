@@ -46,7 +46,7 @@ def up(run: RunProgram, pihole: PiHole) -> RunProgram:
 
 def serve_ingress(api: Api, *hosts: str) -> None:
     web = ingress("web", *hosts)
-    web["metadata"]["annotations"]["pihole.io/register"] = "true"
+    web["metadata"]["annotations"] |= {"pihole.io/register": "true", "pihole.io/target-ip": IP}
     fill_cluster(api, [web])
     api.set_answers(INGRESS_PATH, Answer({}))
 

@@ -60,3 +60,16 @@ def test_21_a_namespace_with_100_warnings_leaves_others_their_events(
     posted = [json.loads(request.body) for request in api.requests if request.method == "POST"]
     places = [event["metadata"]["namespace"] for event in posted]
     assert (len(places), places.count("team")) == (EVENTS_A_RUN, 1)
+
+
+def test_the_ingresses_of_another_stack_share_one_line(api: Api, run: RunProgram) -> None:
+    others = [ingress(f"other-{number:02}", f"h{number}.example.com") for number in range(60)]
+    for other in others:
+        other["spec"]["ingressClassName"] = "edge"
+        other["metadata"]["annotations"] = {"pangolin.ingress.k8s.io/sso": "true"}
+    fill_cluster(api, others)
+
+    [(level, text)] = run().log
+
+    assert level == "INFO"
+    assert says(text, "ObjectIgnored", "prod/other-00", 57, "pic plan")

@@ -40,6 +40,11 @@ plan:
     owners:
     - {namespace: shop, name: web}
   notices:
+  - level: Normal
+    reason: AddressGuess
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+    mentions: [pihole.io/target-ip]
   - level: Warning
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: zoo, name: web}

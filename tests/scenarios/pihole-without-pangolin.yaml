@@ -26,4 +26,9 @@ plan:
     ip: 192.0.2.1
     owners:
     - {namespace: shop, name: web}
-  notices: []
+  notices:
+  - level: Normal
+    reason: AddressGuess
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+    mentions: [pihole.io/target-ip]

@@ -146,3 +146,11 @@ def test_allowing_every_name_allows_no_address(policy, reason):
         external("192.168.1.20", 80, allow_external_name=True, address_policy=policy)
 
     assert caught.value.problem.reason is reason
+
+
+def test_the_operator_refuses_h2c_from_the_annotation() -> None:
+    with pytest.raises(BackendError) as raised:
+        READ.resolve(ServiceBackend("web", 80), "prod", "h2c")
+
+    assert raised.value.problem.reason is Reason.UNSUPPORTED_PROTOCOL
+    assert says(raised.value, "backend-scheme", "pangolin-api")
