@@ -60,7 +60,6 @@ def test_pulumi_up_shows_and_posts_a_doubt_once(stage: Stage) -> None:
     stage.cluster.apply("Ingress", stage.name, "web", spec)
 
     logs = [" ".join(stage.up().remarks) for _ in range(2)]
-    print(logs, stage.plane.kubectl("describe", "ingress", "web", "--namespace", stage.name))
 
     assert ["SchemeGuess" in log for log in logs] == [True, False]
     assert [event[:2] for event in stage.events()] == [

@@ -7,8 +7,8 @@ from tests.histories.luck import Luck
 from tests.histories.replaying import new_world
 from tests.histories.steps import Apply, Kill, Set, Up, UseOperator
 from tests.histories.watching import Watcher
-from tests.support.wording import says
 from tests.support.rebuilding import IP, WAYS, host, new_lab
+from tests.support.wording import says
 
 A = host("a")
 DIRECT = ("own", "backends")
