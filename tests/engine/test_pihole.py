@@ -30,7 +30,7 @@ def test_a_plain_pulumi_up_registers_and_imports_and_pic_up_deletes_what_the_sta
 
     assert (stage.up().code, registry.ours) == (0, registry.lines("old", "www"))
     assert registry.managed() == {"web": f"{stage.host('old')},{www}"}
-    assert [reason for _, reason, _ in stage.events()] == ["Created"] * 4
+    assert [reason for _, reason, _ in stage.events()] == ["AddressGuess"] * 2 + ["Created"] * 4
 
     stage.lose_state()
     registry.register("web", "www", "old", ip=OTHER_IP)

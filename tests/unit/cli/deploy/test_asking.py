@@ -55,6 +55,18 @@ def test_a_yes_deploys_what_was_shown(
     assert says(err.getvalue(), HOST, "PUBLIC", "[y/N]")
 
 
+def test_a_doubt_stands_once_above_the_question(api, root, capsys, monkeypatch, engines):
+    web = ingress("web", HOST)
+    web["metadata"]["annotations"]["nginx.ingress.kubernetes.io/ssl-passthrough"] = "true"
+    fill_cluster(api, [web])
+    engines(FakeEngine(root, None, None, CREATING))
+    err = at_terminal(monkeypatch, "y\n")
+
+    run_pic(capsys, "up", NO_COLOR="1")
+
+    assert [part.count("ForeignAnnotation") for part in err.getvalue().split("[y/N]")] == [1, 0]
+
+
 @pytest.mark.parametrize("answer", ["", "\n", "n\n", "yess\n"], ids=["end", "enter", "n", "yess"])
 def test_everything_else_changes_nothing(
     root: Path,
