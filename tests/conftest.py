@@ -5,6 +5,7 @@ folder.
 """
 
 import gc
+import resource
 import signal
 from collections.abc import Generator, Iterator
 from pathlib import Path
@@ -29,6 +30,7 @@ settings.register_profile(
 settings.load_profile("pic")
 
 HERE = Path(__file__).parent
+OPEN_FILES = 10_000
 # Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.
 MEASURED = ("unit", "scenarios", "program")
 # The slow tests of these files take the same paths many times, and tracing slows them down.
@@ -81,6 +83,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def pytest_configure() -> None:
     gc.set_threshold(50_000)  # the default collects thousands of times while tests are imported
+    # A Pulumi program keeps its connections until its process ends, and one process of the tests
+    # runs hundreds of programs. Many systems allow only 1,024 open files by default.
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= soft < OPEN_FILES:
+        allowed = OPEN_FILES if hard == resource.RLIM_INFINITY else min(OPEN_FILES, hard)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (allowed, hard))
     # A shell starts a background job with SIGINT ignored, and every child would inherit that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)

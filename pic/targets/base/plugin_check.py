@@ -1,7 +1,7 @@
 """Checks a provider of pic: can the engine find it, and does it start with this Python?"""
 
 import os
-import select
+import selectors
 import subprocess
 import sys
 import tempfile
@@ -49,12 +49,10 @@ def _start_problem(file: Path, context: DoctorContext) -> str:
             # Killing the process group ends the provider with its own child processes.
             start_new_session=True,
         )
-        with process:
+        with process, selectors.DefaultSelector() as selector:
+            pipe = selector.register(cast(IO[bytes], process.stdout), selectors.EVENT_READ)
             # The output is empty if the process ends, or if the time is over.
-            readable, _, _ = select.select(
-                [cast(IO[bytes], process.stdout)], [], [], context.seconds
-            )
-            output = os.read(readable[0].fileno(), 64) if readable else b""
+            output = os.read(pipe.fd, 64) if selector.select(context.seconds) else b""
             # It has no work to finish, because no request was sent to it.
             process_group.kill(process)
         errors.seek(0)
