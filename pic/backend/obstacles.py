@@ -26,6 +26,7 @@ OUTPUTS = frozenset(
         "deepRead",
         "deployed",
         "digest",
+        "held",
         "hosts",
         "means",
         "register",

@@ -25,7 +25,7 @@ from pic.engine.prepare import kept_resources
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import READS_SECRETS
 from pic.report import hosts_output
-from pic.run import run_context
+from pic.run import fingerprint, run_context
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
@@ -94,6 +94,7 @@ class Children:
         self._check_moved(past, asked)
         outputs = await self._register(final, request)
         hosts = outputs.pop(hosts_output.NAME)
+        outputs.pop(fingerprint.HELD, None)  # Only a stack has this output.
         # A preview would print all of the record for each changed host.
         stored = past.record if request.is_preview else replace(record, outputs=outputs)
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}

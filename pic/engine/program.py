@@ -39,7 +39,7 @@ from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import markers
 from pic.report import hosts_output
-from pic.run import pending_deletions, stack_config
+from pic.run import fingerprint, pending_deletions, stack_config
 from pic.run.run_context import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
@@ -196,11 +196,11 @@ def _for_operation(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mappin
     if checks.is_refresh:
         # The engine stores what the program of a refresh exports, though it deploys nothing.
         kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}
-        return whole, {stack_outputs.DIGEST: "", **kept}
+        return whole, {stack_outputs.DIGEST: "", fingerprint.HELD: None, **kept}
     if pulumi.runtime.is_dry_run():
         # Even in a first preview, no list of hosts stands between the plan and the question.
         kept = {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
-        return whole, {hosts_output.NAME: None, **kept}
+        return whole, {hosts_output.NAME: None, fingerprint.HELD: None, **kept}
     return begun(final, checks.warn), {}
 
 

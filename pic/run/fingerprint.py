@@ -5,9 +5,10 @@ both are equal and nothing has changed in the cluster. Such a run never imports 
 """
 
 import hashlib
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 
+from pic.core.json_values import Raw, mapping, sequence
 from pic.core.version import installed_version
 from pic.model import serialise
 from pic.model.host_kinds import HostKind
@@ -20,19 +21,59 @@ from pic.targets import registry as targets
 from pic.targets.base import kubernetes
 
 DEEP_READ = "deepRead"
+HELD = "held"
+# The other keys of a report are prose, which may name users, and may change from run to run.
+_HELD_KEYS = ("host", "verdict", "digest", "togetherWith")
 
 
 def deployment(context: RunContext) -> dict[str, object]:
     """Return the stack outputs that identify a deployment of this context.
 
-    `digest` covers what is declared, `deployed` has the versions and settings, and `told` has a
-    digest of each warning that is reported as an Event.
+    `digest` covers what is declared or held, `deployed` has the versions and settings, and `told`
+    has a digest of each warning that is reported as an Event.
     """
+    held = list_held(context) or ()
     return {
-        "digest": digest(context.plan, context.settings, context.changes.going),
+        "digest": digest(context.plan, context.settings, context.changes.going, held),
         "deployed": conditions(context),
         "told": event_texts.digests(context.warnings),
     }
+
+
+def list_held(context: RunContext, unsure: Collection[str] = ()) -> list[Raw] | None:
+    """Return the output `HELD`, in which a target that does not answer keeps its last entries.
+
+    Returns None in place of an empty list if no run has listed the holds of such a target.
+
+    Args:
+        context: What the run declares.
+        unsure: The hosts and records whose change has failed, or is not made yet. If the run has
+            an approval, they keep their last entries, because the next run may hold them again.
+    """
+    if not context.settings.acknowledge:
+        unsure = ()
+    last_entries = context.last_outputs.get(HELD)
+    entries: list[Raw] = []
+    for stored in sequence(last_entries or [], HELD):
+        entry = mapping(stored, HELD)
+        name = str(entry.get("host"))
+        if name in unsure or _is_unread(name, context):
+            entries.append(entry)
+    kept_names = {entry.get("host") for entry in entries}
+    for change in context.changes.held:
+        if change.host not in kept_names:
+            reported = serialise.held_json(change)
+            entries.append({key: reported[key] for key in _HELD_KEYS if key in reported})
+    if not entries and last_entries is None and context.unread_targets:
+        return None
+    return sorted(entries, key=lambda entry: str(entry.get("host")))
+
+
+def _is_unread(name: str, context: RunContext) -> bool:
+    """Say whether the target of a host, or of a record such as `a.example.com/A`, is unread."""
+    if "/" in name:
+        return bool(context.snapshot.records_unread)
+    return context.lacks_hosts
 
 
 def conditions(context: RunContext) -> dict[str, object]:
@@ -64,7 +105,9 @@ def deep_read(plan: Plan) -> str | None:
     return plan.register.known.read if plan.register and plan.register.known else None
 
 
-def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -> str:
+def digest(
+    plan: Plan, settings: Settings, going: Iterable[LiveResource] = (), held: Iterable[Raw] = ()
+) -> str:
     """Return a digest of everything that a plan declares, and of the version of pic.
 
     Args:
@@ -72,6 +115,7 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
         settings: They decide whether owner references are declared.
         going: Objects that Kubernetes is deleting. Pulumi's state keeps them until they are gone.
             The digest then changes, so that a run drops them from the state.
+        held: The output `HELD`. A hold can begin, change or end while no resource changes.
     """
     kind = settings.capabilities.host_kind
     # Turn each part into text right away. Keeping all as objects would raise the watcher's peak of
@@ -79,6 +123,7 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
     parts = [serialise.canonical(_declared(it, kind)) for it in plan.resources]
     parts += [serialise.canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.canonical(["going", *live.key]) for live in going]
+    parts += [serialise.canonical(entry) for entry in held]
     if plan.register is None:
         # The stack outputs show a protection that was set in Pangolin's dashboard. Without a
         # register, only this digest can notice a new one.

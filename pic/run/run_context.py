@@ -47,7 +47,7 @@ class RunContext:
         kept_register: The ConfigMaps of the register as the state has them, if pic may not list
             them in the cluster.
         detail_reader: Reads more about single hosts than Pangolin's list of resources shows.
-        last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
+        last_outputs: The stack outputs of the last deployment. Only a final plan has them.
         log: The decisions of the plan.
         repairs: The count of repairs of each host that the engine would not update without it.
     """
@@ -61,7 +61,7 @@ class RunContext:
     withheld: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
     detail_reader: DetailReader = readers.NO_DETAIL_READER
-    last_hosts: object = None
+    last_outputs: Mapping[str, object] = field(default_factory=dict)
     log: DecisionLog = field(default_factory=DecisionLog, compare=False, repr=False)
     repairs: Mapping[str, str] = field(default_factory=dict)
     kept_register: Sequence[Declaration] = ()

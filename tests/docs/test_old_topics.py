@@ -26,6 +26,7 @@ ProtectionUnverified HostsInError
 PLACES = {
     "admission": "## Admission",
     "adoption": "## From the Go controller",
+    "automation": "## Deploy from Python with the Automation API",
     "backends#locks": "## Locks",
     "deploying#argo-cd-and-flux": "## Argo CD and Flux",
     "docs/permissions.md": "# Permissions",

@@ -106,10 +106,10 @@ class PicUp:
     def _state(self, stack):
         return self.workspace.state / ".pulumi" / "stacks" / self.PROJECT / f"{stack}.json"
 
-    def _hosts(self, stack):
+    def read_outputs(self, stack):
         content = json.loads(self._state(stack).read_text()) if self._state(stack).exists() else {}
         resources = (content.get("checkpoint", {}).get("latest") or {}).get("resources") or [{}]
-        return resources[0].get("outputs", {}).get("hosts")
+        return resources[0].get("outputs", {})
 
     def _configure(self, stack, settings):
         """Replace the settings in the stack file, which also has the salt of the state."""
@@ -137,7 +137,7 @@ class PicUp:
         result = self.ask(stack, settings, "up", "--report", str(report), *["--full"] * full)
         if result.code is None:
             return result
-        result.hosts = self._hosts(stack)
+        result.outputs = self.read_outputs(stack)
         return result.with_report(json.loads(report.read_text() or "{}"))
 
 
@@ -166,7 +166,7 @@ class PulumiUp(PicUp):
         )
         held = [{"host": host, "verdict": _VERDICTS[it]} for host, it in _HELD.findall(said)]
         failures = [{"host": re.split("::|/", urn)[-1]} for urn in failed]
-        result = Result(code, said, errors, hosts=self._hosts(stack))
+        result = Result(code, said, errors, outputs=self.read_outputs(stack))
         result.leaves_orphans = "UntrackedOrphan" in said
         return result.with_report({"held": held, "failures": failures})
 
@@ -272,7 +272,9 @@ class Watch(PicUp):
             os.kill(pid, signal.SIGSTOP)
         else:
             self._end(stack)
-        result = Result(code, "", "\n".join(watcher.lines[known:]), hosts=self._hosts(stack))
+        result = Result(
+            code, "", "\n".join(watcher.lines[known:]), outputs=self.read_outputs(stack)
+        )
         if code is None:
             self.close()  # the kill has ended the watcher of the other stack too
             return result

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from pic.backend import checkpoint
 from tests.engine.deployments import RELEASES, World, restore
 from tests.engine.records import MANUAL
 from tests.support.json_keys import keys
@@ -49,9 +50,12 @@ def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder)
         stage, before = world.stage, live(world)
         assert (len(before[0]) + len(before[1]), len(before[2])) == (3, len(MANUAL) + 2)
 
+        writes = len(world.pangolin.writes)
         plain = stage.up()
         assert (plain.code, is_kept(before, world), world.pihole.writes) == (0, True, 0), plain
         assert {op for op, _ in plain.steps} <= {"update"}
+        assert world.pangolin.writes[writes:] == []
+        assert checkpoint.outputs(stage.state_file.read_bytes())["held"] == []
 
         stage.ingress("wiki", "wiki")
         stage.ingress("admin", "admin", annotations={"pihole.io/register": "true"})

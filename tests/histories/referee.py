@@ -303,6 +303,8 @@ class Referee:
             _note_unfinished(case, is_done=is_done)
             old, new = before[case.host], self.sights[case.host]
             self.report(1, case.host, invariants.unfiltered(case, old, new))
+        if is_done:
+            self.report(4, "", _check_held_output(result))
         if result.code == 3:
             self._check_refused(result, before)
         elif not is_done and (luck.struck or result.code is None or self.forbidden in _BASIC):
@@ -348,7 +350,7 @@ class Referee:
                 self.report(3, host, self._closed_by_rival(case, sight))
                 self.report(2, host, self._kept_although_off(case, held))
                 self._settled(case, sight, held)
-                self._check_output(case, sight, result.hosts or {})
+                self._check_output(case, sight, result.outputs.get("hosts") or {})
 
     def _list_verdicts(self, host, held):
         verdicts = held.get(full_name(host), set())
@@ -462,6 +464,19 @@ class Referee:
         if not failed or not failed <= shared | taken:
             return False
         return self._excuse(Excuse.NAME_TAKEN if failed & taken else Excuse.SHARED_POLICY)
+
+
+def _check_held_output(result):
+    """Yield a difference between the output `held` and the report of the same run."""
+    # Only `pic up` writes such a report. A review may have read more than the run.
+    if "exitCode" not in result.report:
+        return
+    stored, reported = (
+        [(change["host"], change["verdict"], change["digest"]) for change in changes]
+        for changes in (result.outputs["held"], result.report["held"])
+    )
+    if stored != reported:
+        yield "the output held differs from the report", f"{stored} and {reported}"
 
 
 def _note_unfinished(case, *, is_done):

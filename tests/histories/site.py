@@ -32,7 +32,7 @@ class Result:
         code: The exit code of pic; None if the run was killed.
         held: The verdicts that wait, by host.
         failed: The hosts whose change has failed.
-        hosts: The output of that name; None if it is unknown.
+        outputs: The outputs of the stack after a deployment.
         leaves_orphans: Whether it says that it leaves what its state does not have.
         report: Its JSON.
     """
@@ -42,7 +42,7 @@ class Result:
     err: str = ""
     held: dict = field(default_factory=dict)
     failed: frozenset = frozenset()
-    hosts: dict | None = None
+    outputs: dict = field(default_factory=dict)
     leaves_orphans: bool = False
     report: dict = field(default_factory=dict)
 
@@ -167,9 +167,12 @@ class Site:
         result = self.ask(stack, settings, "up", *flags)
         if result.code is None:
             return result
-        result.hosts = (self.states.get(stack) or [{}])[0].get("outputs", {}).get("hosts")
+        result.outputs = self.read_outputs(stack)
         self.report = json.loads(report.read_text() or "{}")
         return result.with_report(self.report)
+
+    def read_outputs(self, stack):
+        return (self.states.get(stack) or [{}])[0].get("outputs", {})
 
     def check_alive(self):
         if self.server.luck.is_killed:

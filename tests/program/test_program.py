@@ -154,6 +154,7 @@ def test_the_stack_exports_the_number_of_resources_their_digest_and_the_versions
             "ingressClasses": "pangolin, pangolin-*",
         },
         "told": [],
+        "held": [],
         "register": {"7": 1.0, "c": 1.0},
     }
     assert len(outputs["digest"]) == 64
@@ -356,6 +357,16 @@ def test_a_preview_shows_no_digest_that_changes(
     assert run().outputs["digest"] == fresh["digest"]
     state_engine.error = "no answer"
     assert run(preview=True).outputs == fresh
+
+
+def test_a_preview_adds_no_output_held_to_the_stack_of_an_earlier_release(
+    api: Api, run: RunProgram, state_engine: StateEngine
+) -> None:
+    fill_cluster(api, [ingress("web", A)])
+    state_engine.stored = {"resources": 1, "digest": "old"}
+
+    assert run(preview=True).outputs.get("held") is None
+    assert run().outputs["held"] == []
 
 
 def test_a_release_declares_only_what_fails_an_update_and_reads_no_source(

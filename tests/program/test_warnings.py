@@ -144,5 +144,5 @@ def test_pulumi_displays_only_the_hosts_and_their_number(api: Api, run: RunProgr
 
     registered = run()
 
-    assert sorted(registered.exported) == ["__internal", "hosts", "resources"]
+    assert sorted(registered.exported) == ["__internal", "held", "hosts", "resources"]
     assert {"digest", "deployed", "told"} <= registered.outputs.keys()

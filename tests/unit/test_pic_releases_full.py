@@ -156,6 +156,7 @@ def test_a_run_changes_no_host_and_its_register_keeps_the_digests(
     world.serve("ConfigMap", register)
     new = pic("diff")
     assert (effect(new), waiting(new)) == ({}, waiting(old))
+    assert waiting(engine.declared.outputs) == waiting(old)
     digests = ",".join(it["digest"] for it in old["held"])
     assert pic("diff", "--config", f"acknowledge={digests}")["held"] == []
     # The approvals at a proxy have a new form, and must still cover their routes.

@@ -1,6 +1,6 @@
-"""Knows where the subject of an old topic of `pic help` is today.
+"""Knows where the subject of a topic of `pic help` is, if no page has that name.
 
-Released messages and alerts name these topics, and runbooks quote them. A section that has moved
+Released messages and alerts name most of them, and runbooks quote them. A section that has moved
 to another page under the same heading needs no entry, because `pic help` finds it there.
 """
 
@@ -15,6 +15,7 @@ MOVED: Mapping[str, str] = {
     "adoption": "operator#from-the-go-controller",
     "approve-a-held-change": "held-changes",
     "argo-cd-and-flux": "deploying#argo-cd-and-flux",
+    "automation": "pulumi-up#deploy-from-python-with-the-automation-api",
     "backends": "state",
     "capabilities": "operator#what-works",
     "commands#destroying-a-stack": "upgrading#remove-pic",

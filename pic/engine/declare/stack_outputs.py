@@ -52,7 +52,7 @@ def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, o
         failed: The hosts whose change failed; None if it is open which changes are made.
     """
     if context.lacks_hosts:
-        last = context.last_hosts
+        last = context.last_outputs.get(hosts_output.NAME)
         return {} if last is None else {hosts_output.NAME: last}
     changes = context.changes
     entries = hosts_output.of(context.plan.resources)
@@ -79,7 +79,7 @@ def exporter() -> Export:
 
     def export(outputs: Mapping[str, object]) -> None:
         for name, value in outputs.items():
-            if name in (hosts_output.NAME, _COUNT):
+            if name in (hosts_output.NAME, fingerprint.HELD, _COUNT):
                 pulumi.export(name, value)
             else:
                 internal[name] = value

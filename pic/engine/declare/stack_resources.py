@@ -35,7 +35,7 @@ from pic.model.notices import Level
 from pic.model.plan import RECORD_TYPE
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
-from pic.run import write_record
+from pic.run import fingerprint, write_record
 from pic.run.run_context import RunContext, list_published
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Unpublish
@@ -185,7 +185,8 @@ def declare(
     # The SDK awaits this coroutine before it waits for the remaining outputs.
     pulumi.run(partial(register, engine_pass, batches, hooks, checks))
     hosts = stack_outputs.hosts(context, () if pulumi.runtime.is_dry_run() else None)
-    checks.export({**stack_outputs.of(context), **hosts, **shown})
+    held = {fingerprint.HELD: fingerprint.list_held(context, context.changes.names)}
+    checks.export({**stack_outputs.of(context), **hosts, **held, **shown})
     if only:
         checks.export({last_run.SINCE: only.since})
 
@@ -262,6 +263,7 @@ async def register(
         failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
     finally:
         await warning
+    checks.export({fingerprint.HELD: fingerprint.list_held(context, failed)})
     if not checks.may_skip:
         checks.export(stack_outputs.hosts(context, failed))
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.

@@ -24,7 +24,6 @@ from pic.model.plan import LiveRecord, LiveResource, record_id
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import OWN_KINDS, OwnerKind
 from pic.planning.sources.deletions import description
-from pic.report import hosts_output
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration
 
@@ -57,8 +56,7 @@ def withhold(context: RunContext, state: StackState, *, refreshes: bool = False)
 def without_unread(context: RunContext, state: StackState) -> RunContext:
     """Replace the plan of each target that was not read by what the state has of that target."""
     plan = context.plan
-    if context.lacks_hosts:
-        context = replace(context, last_hosts=state.outputs.get(hosts_output.NAME))
+    context = replace(context, last_outputs=state.outputs)
     if context.snapshot.records_unread:
         # These say only what the sources ask for. The guard has not judged them.
         context = replace(context, plan=replace(plan, records=()))

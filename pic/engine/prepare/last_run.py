@@ -35,7 +35,8 @@ def unchanged(context: RunContext, outputs: Raw) -> bool:
     wanted = fingerprint.deployment(context)
     if context.lacks_hosts:
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
-        return deployment["deployed"] == wanted["deployed"]
+        has_same_holds = outputs.get(fingerprint.HELD) == fingerprint.list_held(context)
+        return has_same_holds and deployment["deployed"] == wanted["deployed"]
     is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(context.plan)
     return is_repaired and deployment == wanted
 
