@@ -10,6 +10,7 @@ import socket
 import ssl
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -19,7 +20,7 @@ import yaml
 from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
-from dev.toolchain import ControlPlaneBinaries
+from dev.toolchain import ControlPlaneBinaries, resolve_controlplane
 
 ROOT = Path(__file__).parents[2]
 SECONDS = 20
@@ -204,6 +205,16 @@ def test_two_control_planes_are_independent(
         f"kubectl get namespace {namespace}: "
         f'Error from server (NotFound): namespaces "{namespace}" not found'
     )
+
+
+def test_a_foreground_deletion_ends_without_a_controller_manager() -> None:
+    binaries = replace(resolve_controlplane(), controller_manager=None)
+    with ControlPlane(crds=None, binaries=binaries) as plane:
+        plane.kubectl("create", "configmap", "register")
+
+        plane.kubectl("delete", "configmap", "register", "--cascade=foreground", "--wait=false")
+
+        assert plane.kubectl("get", "configmaps", "--output=name") == ""
 
 
 def test_the_error_names_a_program_that_cannot_be_run(
