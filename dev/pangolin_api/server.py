@@ -128,8 +128,12 @@ class Pangolin:
     def __enter__(self) -> Self:
         self._work = WorkDir()
         self._port = ReservedPort()
-        self.ca: Path | None = tls.make(self._work.path) if self.tls else None
-        self._start()
+        try:
+            self.ca: Path | None = tls.make(self._work.path) if self.tls else None
+            self._start()
+        except BaseException:
+            self.__exit__(None, None, None)
+            raise
         return self
 
     def __exit__(
