@@ -95,7 +95,8 @@ def test_git_takes_only_the_checkpoint(tmp_path: Path) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.touch()
 
-    listing = "git init --quiet && git ls-files --others --exclude-standard state/.pulumi"
-    seen = subprocess.check_output(["sh", "-c", listing], cwd=tmp_path, text=True)
+    subprocess.run(["git", "init", "--quiet"], cwd=tmp_path, check=True)
+    listing = ["git", "ls-files", "--others", "--exclude-standard", "state/.pulumi"]
+    seen = subprocess.check_output(listing, cwd=tmp_path, text=True)
 
     assert seen.split() == [f"state/.pulumi/{name}" for name in kept]
