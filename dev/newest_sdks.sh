@@ -31,7 +31,8 @@ echo "PIC_FAST_REGISTRATION=false"
 PIC_FAST_REGISTRATION=false run_tests tests/program
 
 # Only a real engine calls the providers and the driver as Pulumi does. The toolchain has the plugin of just one pulumi-kubernetes.
-with_uv "$(grep -oE '^pulumi-kubernetes==\S+' dev/constraints.txt)"
+# Pulumi asks pip for the installed packages.
+with_uv pip "$(grep -oE '^pulumi-kubernetes==\S+' dev/constraints.txt)"
 echo "on the real engine, with $(sdks uv)"
 # This case runs `pulumi up`, `pic up` and `pic destroy`, with the providers of Pangolin and Pi-hole.
 run_tests tests/engine/test_releases.py -k r3025fc0-pangolin-api
