@@ -255,11 +255,8 @@ def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern
     for held in explained.held:
         [block] = notice_blocks.of_held([held])
         text = " ".join(block.details)
-        # The reason for a further role or rule says what the label says, and more exactly.
-        if (
-            block.label != notice_blocks.WOULD[Verdict.WEAKENED]
-            or "more visitors" not in held.reason
-        ):
+        # The reason of such a change says who would get in, which the label would only repeat.
+        if block.label != notice_blocks.WOULD[Verdict.WEAKENED]:
             text = f"This {'DNS record' if '/' in held.host else 'host'} {block.label}. {text}"
         digest = "" if held.digest in explained.unoffered else held.approval
         yield Concern(_clipped(text, LONGEST_SENTENCE), digest)
