@@ -85,7 +85,7 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
         removed=(LiveRecord("gone.lan", "192.0.2.7", ours=True),),
         compared=True,
     )
-    assert owned.plan.notices == ()
+    assert [notice.reason for notice in owned.plan.notices] == [Reason.ADDRESS_GUESS]
     assert run_context.with_own_records(situation, state_of("elsewhere.lan")) is situation
     assert run_context.with_own_records(owned, state_of("web.lan")) is owned
 
@@ -104,7 +104,8 @@ def test_a_pihole_that_does_not_answer_is_reported_and_does_not_stop_the_run(
         ("web.lan", TARGET_IP)
     ]
     assert situation.changes.records == RecordChanges(planned_count=1)
-    [notice] = situation.plan.notices
+    doubt, notice = sorted(situation.plan.notices, key=lambda notice: notice.reason)
+    assert doubt.reason is Reason.ADDRESS_GUESS
     assert notice == Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), notice.message)
     error = str(situation.unread_targets["pihole"])
     assert says(notice.message.replace(error, "<error>"), "<error>")
