@@ -56,8 +56,8 @@ def _any_of(patterns: str) -> re.Pattern[str]:
 # As in nginx, a quote, a `#` or a `}` inside a word is a part of the word.
 _TOKEN = re.compile(
     r"""[ \t\r\n]+ | \#[^\n]* | (?P<end>[;{}])
-    | (?P<quoted>"(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+')
-    | (?P<word>(?!["'])(?:\\.|\$\{|[^ \t\r\n;{\\])++)
+    | (?P<quoted>"(?>(?:\\.|[^"\\])*)" | '(?>(?:\\.|[^'\\])*)')
+    | (?P<word>(?!["'])(?>(?:\\.|\$\{|[^ \t\r\n;{\\])+))
     | (?P<stray>.)""",
     re.VERBOSE | re.DOTALL,
 )
