@@ -34,6 +34,7 @@ def test_a_history_of_the_sample_breaks_no_invariant(number):
 
 
 @pytest.mark.slow
+@pytest.mark.weekly
 @pytest.mark.parametrize("verdict", Verdict)
 def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
     decide = _Guard.decide

@@ -14,6 +14,7 @@ from dev.pangolin_api.visitors import Gate, Visitor
 from tests.histories import dashboard, doors, moves, organisations, routers
 from tests.histories.asks import rule
 from tests.histories.objects import PREFIX
+from tests.support.weekly import weekly
 
 COLUMNS = ("ssl", "stickySession", "headers", "postAuthPath", "skipToIdpId", "proxyProtocol")
 CHECK = ("hcMode", "hcPort", "hcInterval", "hcStatus", "hcTimeout", "hcMethod", "hcHeaders")
@@ -181,7 +182,7 @@ def test_a_few_organisations_move_as_the_import_says(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(0, 200, 50))
+@pytest.mark.parametrize("first", [0, weekly(50), weekly(100), weekly(150)])
 def test_many_organisations_move_as_the_import_says(tmp_path, first):
     counts = search(tmp_path, range(first, first + 50))
 
