@@ -22,6 +22,12 @@ def is_plugin(words: Sequence[bytes]) -> bool:
     return b"pic.pangolin_api.plugin" in words
 
 
+def read_command_lines() -> list[bytes]:
+    """Return the command line of each process; an empty one if the process has ended meanwhile."""
+    # A glob that goes into the folder of a process raises if that process is just ending.
+    return [b"\0".join(_words(folder / "cmdline")) for folder in Path("/proc").glob("[0-9]*")]
+
+
 def running(stage: Stage, matches: Matches) -> list[int]:
     """Return the processes of a stage with a matching command line."""
     mark = f"PULUMI_STACK={stage.name}".encode()

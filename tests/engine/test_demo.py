@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.engine.processes import read_command_lines
 from tests.support.waiting import until
 
 ROOT = Path(__file__).parents[2]
@@ -36,15 +37,7 @@ def demo(tmp_path: Path) -> Iterator["subprocess.Popen[str]"]:
 
 def processes(tmp_path: Path) -> list[str]:
     """Return the command lines that name a folder."""
-    command_lines = []
-    for path in Path("/proc").glob("[0-9]*/cmdline"):
-        try:
-            command_line = path.read_text()
-        except OSError:  # it has ended
-            continue
-        if str(tmp_path) in command_line:
-            command_lines.append(command_line)
-    return command_lines
+    return [line for line in map(os.fsdecode, read_command_lines()) if str(tmp_path) in line]
 
 
 def test_the_demo_proves_its_claims_and_leaves_nothing(tmp_path: Path) -> None:

@@ -9,7 +9,6 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from pathlib import Path
 
 import pytest
 import yaml
@@ -21,6 +20,7 @@ from dev.pihole import PiHole
 from dev.toolchain import Toolchain
 from pic.model.secrets import LABEL
 from tests.engine.policies import denied
+from tests.engine.processes import read_command_lines
 from tests.engine.published import public_stage
 from tests.engine.stage import SECONDS, Stage, open_stage
 from tests.support.accounts import Grant, grants, open_account
@@ -89,11 +89,7 @@ def record_commands(observer: Observer) -> Iterator[None]:
     def record() -> None:
         # A look takes milliseconds, and what it takes the runs have to wait for.
         while not stop.wait(0.03):
-            for path in Path("/proc").glob("[0-9]*/cmdline"):
-                try:
-                    observer.commands.add(path.read_bytes())
-                except OSError:  # it has ended
-                    continue
+            observer.commands.update(read_command_lines())
 
     thread = threading.Thread(target=record)
     thread.start()

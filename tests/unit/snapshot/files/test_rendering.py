@@ -10,6 +10,7 @@ from pic.core.errors import ManifestError
 from pic.snapshot.files import rendering
 from pic.snapshot.files.bounded_reading import MIB
 from pic.snapshot.files.rendering import Rendering, Tool
+from tests.support.waiting import is_gone
 from tests.support.wording import says
 
 
@@ -122,7 +123,7 @@ def test_a_tool_that_does_not_end_is_ended_with_its_children(programs: Path) -> 
     assert says(refusal(Rendering(Tool.KUSTOMIZE, seconds=0.5)), "kustomize build /app")
     child = int((programs / "pid").read_text())
     for _ in range(100):
-        if not Path(f"/proc/{child}").exists() or " Z " in Path(f"/proc/{child}/stat").read_text():
+        if is_gone(child):
             break
         time.sleep(0.05)
     else:
