@@ -13,13 +13,13 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import cached_property
 from typing import IO, TYPE_CHECKING, TypeAlias
 
 from pic.backend import installation, passphrase
 from pic.core import process_group, wording
 from pic.core.errors import EngineError
-from pic.core.frozen import frozen
 
 if TYPE_CHECKING:
     from semver import VersionInfo
@@ -36,7 +36,7 @@ SILENCE_SECONDS = 600.0
 GRACE_SECONDS = 30.0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class CommandResult:
     """The output and the exit code of a command, under the names that the Automation API reads.
 

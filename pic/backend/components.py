@@ -1,11 +1,10 @@
 """Finds each `pic.Exposure` in the state of a user's own stack, with what is below it. No I/O."""
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.backend import state as states
 from pic.backend.state import STACK_TYPE, StackState
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.model.notices import Ref
 
@@ -18,7 +17,7 @@ FORMAT = 1
 SEPARATOR = "/"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ComponentRecord:
     """What a deployment of a component tells the next one, and the verbs.
 
@@ -50,7 +49,7 @@ class ComponentRecord:
         }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StoredComponent:
     """One component in a state.
 

@@ -12,7 +12,7 @@ import re
 import socket
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import field
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from enum import Enum
 from pathlib import Path
@@ -21,7 +21,6 @@ from pic.backend import processes
 from pic.backend.processes import PROC, ProcessState
 from pic.backend.run_records import RunRecord
 from pic.backend.stores import ATTRIBUTES, Store
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, integer, mapping, text
 from pic.settings.stack_file import PROJECT
 
@@ -46,7 +45,7 @@ class LockOwner(Enum):
     UNKNOWN = "unknown"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Lock:
     """One lock, and the process that made it."""
 
@@ -59,7 +58,7 @@ class Lock:
         return f"{self.user}@{self.host} (pid {self.pid}) since {self.since:%Y-%m-%d %H:%M:%S} UTC"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Judge:
     """Judges the locks of one stack.
 

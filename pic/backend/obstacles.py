@@ -6,10 +6,10 @@ engine would delete whatever else that file has declared, and drop its outputs.
 
 import re
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
 
 from pic.core import wording
 from pic.core.errors import EngineError, RefusedError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, text
 from pic.core.remedies import Deploy
 from pic.model import names
@@ -59,7 +59,7 @@ _UNWRITABLE = re.compile(
 KEY_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Obstacles:
     """What a state has that pic must not run the engine on.
 

@@ -7,11 +7,11 @@ the boot, which no change of the time changes. Only Linux tells these (see proc(
 
 import os
 from collections.abc import Sequence
+from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 
 from pic.core.clock import boot_clock
-from pic.core.frozen import frozen
 
 PROC = Path("/proc")
 _CLI = "pulumi"
@@ -27,7 +27,7 @@ class ProcessState(Enum):
     UNKNOWN = "unknown"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Machine:
     """One boot of a machine, and one pid namespace of it: containers have others."""
 
@@ -35,7 +35,7 @@ class Machine:
     namespace: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Process:
     """One process of a machine.
 

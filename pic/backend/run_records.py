@@ -21,7 +21,6 @@ from pathlib import Path
 from pic.backend import processes
 from pic.backend.processes import PROC, Machine, Process, ProcessState
 from pic.core import private_folder
-from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 
 FOLDER = "runs"
@@ -34,7 +33,7 @@ GRACE_SECONDS = 60.0
 _WITHOUT_LOCK = ("pre", "preview", "--preview-only", "--preview-only=true")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RunRecord:
     """A run of the engine on this machine.
 

@@ -1,11 +1,10 @@
 """Parses the state of a stack from the JSON of `pulumi stack export`."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.backend import obstacles
 from pic.backend.obstacles import Obstacles
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
@@ -17,7 +16,7 @@ _REPLACING = frozenset({"pendingReplacement", "taint"})
 PROVIDER_TYPE = "pulumi:providers:kubernetes"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StateResource:
     """A PangolinResource in the state, or a resource in Pangolin itself.
 
@@ -49,7 +48,7 @@ class StateResource:
         return self.pangolin_id or self.key
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StateRecord:
     """A DNS record in the state.
 
@@ -64,7 +63,7 @@ class StateRecord:
     marker: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StackState:
     """The state of a stack: its resources, outputs and records.
 

@@ -10,13 +10,13 @@ import importlib
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
 
 from pic.core.errors import EngineError
-from pic.core.frozen import frozen
 
 FILE = "file://"
 # In a folder, each file has a second one with this ending.
@@ -111,7 +111,7 @@ class NoStore:
         return 0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FolderStore:
     """A folder of this host. A `file://` backend has a file of attributes for each file."""
 
@@ -166,7 +166,7 @@ def folder(url: str, root: Path) -> FolderStore | None:
     return FolderStore(Path(f"{Path(unquote(path))}/{prefix}.pulumi"))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class BucketStore:
     """A bucket. S3 does not say which of the removed objects existed, so all of them count.
 
@@ -209,7 +209,7 @@ class BucketStore:
         return len(names)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class TableStore:
     """A table of a PostgreSQL database, with a row for each file.
 

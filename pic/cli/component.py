@@ -3,6 +3,7 @@
 import argparse
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.backend import components, location
@@ -11,7 +12,6 @@ from pic.cli.foreign import Project
 from pic.cluster import listing
 from pic.core import component_wording, logs, windows, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
@@ -21,7 +21,7 @@ class AbsentError(SettingsError):
     """It is not clear that the project has a component."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Chosen:
     """One component, with the settings of its last deployment and of the flags."""
 

@@ -1,9 +1,9 @@
 """Says what pic can do in the folder of a user's own Pulumi project."""
 
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import wording, yaml_text
-from pic.core.frozen import frozen
 from pic.core.yaml_text import YamlError
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT, PROJECT_FILES
 from pic.settings.project_file import own_folder
@@ -17,7 +17,7 @@ exposure = pic.Exposure("public", ingresses=[shop], tunnel_namespace="pangolin",
 pulumi.export("hosts", exposure.hosts)"""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Project:
     """A Pulumi project with another name than pic's.
 

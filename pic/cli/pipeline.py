@@ -9,7 +9,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Iterator, Mapping, MutableMapping
 from contextlib import contextmanager
-from dataclasses import field
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -17,7 +17,6 @@ from pic.cli import main
 from pic.cli.review import reporting
 from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
-from pic.core.frozen import frozen
 from pic.forge import gitea, offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
 from pic.settings.stack_file import StackFile
@@ -46,7 +45,7 @@ _FIRST_PARENT = "HEAD^1"
 _TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE"  # noqa: S105 - the name of a variable
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Job:
     """The variables of a job, and the folder for its artifacts."""
 

@@ -7,7 +7,7 @@ the service account of a pod. pic:kubeconfig replaces KUBECONFIG, and pic:contex
 import os
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from pic.cluster import credentials, endpoint, kubeconfig
@@ -15,7 +15,6 @@ from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import Pinned, no_access_error, pin
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.settings.parse import Settings
 
 SERVICE_ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
@@ -24,7 +23,7 @@ IN_CLUSTER = "in-cluster"  # the name of the context that stands for a service a
 _HEADER = re.compile(r"[ -~]*")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ClusterAccess:
     """The cluster of a run, and how to read the credentials for it.
 

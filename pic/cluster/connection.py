@@ -23,7 +23,6 @@ from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import no_access_error
 from pic.core import http, wording
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.register import timestamp
 from pic.settings.parse import Settings
@@ -145,7 +144,7 @@ class ServerClock:
         return timestamp(datetime.now(UTC) + self.ahead)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ApiTransport:
     """Sends requests through a pool of connections."""
 

@@ -10,7 +10,7 @@ import ssl
 import tempfile
 import time
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -18,7 +18,6 @@ from urllib.parse import SplitResult, urlsplit
 
 from pic.cluster import proxies
 from pic.core import http
-from pic.core.frozen import frozen
 
 REREAD = 60.0  # seconds after which credentials in files are read again, as by client-go
 # As many as the threads that send requests at once: readers of a snapshot, or hooks of a run.
@@ -37,7 +36,7 @@ KEEP_ALIVE = [
 ]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ServerAccess:
     """The address of one API server and the credentials for it.
 

@@ -11,14 +11,13 @@ import os
 import shutil
 import subprocess
 from collections.abc import Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import no_access_error, strict_text
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence
 
 _GROUP = "client.authentication.k8s.io"
@@ -30,7 +29,7 @@ SECONDS = 120
 LOGIN_SECONDS = 600
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Plugin:
     """The `exec` of a user; `mode` is its `interactiveMode`."""
 

@@ -6,7 +6,7 @@ resource version, and anything less raises an error that names the scope and a r
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
 from typing import TypeVar
@@ -24,7 +24,6 @@ from pic.cluster.connection import (
 )
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import names
 from pic.model.operators import Schema, use_the_api
@@ -80,7 +79,7 @@ REGISTER = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
 INSTALL_HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Listing:
     """A collection that a run lists: one kind, in one namespace or in all of them.
 
@@ -498,7 +497,7 @@ def read_served(listing: Listing, read: Callable[[Listing], T]) -> T | None:
     return None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ListPage:
     """One page of a listing.
 

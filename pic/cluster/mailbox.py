@@ -4,10 +4,10 @@ They are beside the register, so whoever may approve a change could also rewrite
 """
 
 import base64
+from dataclasses import dataclass
 from urllib.parse import urlencode
 
 from pic.cluster.listing import CORE, StatusError, Transport
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, maps, string_map, text
 from pic.model import names
 from pic.model.plan import FIELD_MANAGER
@@ -20,7 +20,7 @@ _NOT_FOUND = 404
 _CONFLICT = 409
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Approval:
     """A digest that a user has approved.
 
@@ -33,7 +33,7 @@ class Approval:
     uid: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Mailbox:
     """The ConfigMaps of one stack. Each method raises what `Transport.request` raises.
 

@@ -7,11 +7,10 @@ label of a release, which is why neither Helm nor Argo CD deletes it.
 import base64
 import secrets
 import string
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import mapping, string_map
 
 ID_KEY = "id"
@@ -25,7 +24,7 @@ _NOT_FOUND = 404
 _CONFLICT = 409
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class NewtCredentials:
     """With which newt signs in to Pangolin.
 
@@ -43,7 +42,7 @@ def name_for(site: str) -> str:
     return f"newt-{site}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class NewtSecret:
     """The Secret of one site. Each method raises `ClusterError` if the cluster refuses."""
 

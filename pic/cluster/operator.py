@@ -1,17 +1,17 @@
 """Lists the Deployments of Pangolin operators, found by their usual label."""
 
+from dataclasses import dataclass
 from urllib.parse import urlencode
 
 from pic.cluster.listing import StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, sequence, text
 from pic.model import operators
 
 PATH = f"/apis/apps/v1/deployments?{urlencode({'labelSelector': operators.DEPLOYMENT_LABEL})}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class OperatorDeployment:
     """A Deployment that runs an operator.
 

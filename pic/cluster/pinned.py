@@ -13,7 +13,6 @@ import yaml
 
 from pic.core import wording, yaml_text
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.yaml_text import YamlError
 
@@ -24,7 +23,7 @@ _CLUSTER = "cluster"
 _USER = "user"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Pinned:
     """One context of a kubeconfig, with absolute paths.
 

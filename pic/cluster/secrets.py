@@ -8,13 +8,12 @@ import base64
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.cluster import invisible, secret_values
 from pic.cluster.connection import StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
 from pic.model.names import is_label_name, is_object_name
@@ -32,7 +31,7 @@ class SecretError(ClusterError):
     """A Secret does not serve a lock, or is no longer the one that the plan has seen."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Login:
     """The value of a lock.
 

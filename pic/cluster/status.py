@@ -2,10 +2,9 @@
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 from pic.cluster import readiness
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.text import blanked, duration, json_text, shortened, table
 from pic.model.knowledge import Basis, Knowledge
@@ -26,7 +25,7 @@ NONE_LIVE = "This stack has no live host."
 _UNCHECKED = "ACCESS is what pic asked the operator for. It was not checked in Pangolin."
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StatusRow(HostOrPort):
     """One PangolinResource of the stack with its status.
 
@@ -120,7 +119,7 @@ class StatusRow(HostOrPort):
         return list(ReadyState).index(self.readiness), self.host, self.namespace, self.name
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StatusReport:
     """The rows of a stack, in their order."""
 

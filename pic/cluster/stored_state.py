@@ -2,11 +2,11 @@
 
 import base64
 import lzma
+from dataclasses import dataclass
 
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 
 # What Kubernetes allows for the values of a ConfigMap.
@@ -14,7 +14,7 @@ LARGEST = 2**20
 _KEY = "checkpoint.json.xz"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StoredState:
     """The ConfigMap of one stack. It has no label of the stack, which would make it a register."""
 

@@ -6,11 +6,11 @@ Both only inform. So a failure is reported, and does not end the run.
 import concurrent.futures
 import ipaddress
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Protocol
 
 from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_MANAGED_HOSTS, INGRESS, STATUS_MANAGER
 from pic.model.plan import LiveResource, Plan, Record, Resource, Snapshot, record_id
@@ -24,7 +24,7 @@ WRITERS = 4
 HOSTS_MANAGER = "pic-pihole"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class IngressAddress:
     """The address that the status of an Ingress should have; an empty one stands for none.
 
@@ -90,7 +90,7 @@ def _owners(resources: Iterable[Resource]) -> set[str]:
     return {owner.uid for resource in resources for owner in resource.owners}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Staying:
     """The public hosts that may be live after a run, although the run does not vouch for them.
 
@@ -141,7 +141,7 @@ def _is_ip(address: str) -> bool:
     return True
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostsAnnotation:
     """The annotation that an Ingress should have; without hosts it should have none.
 

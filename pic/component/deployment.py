@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any
 
 import pulumi
@@ -18,7 +19,6 @@ from pic.component.program import Program
 from pic.component.wire import UNKNOWN
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.engine.drive import selection
 from pic.model.names import BUCKET_TYPE, SERVICE
@@ -72,7 +72,7 @@ def start(
     return hosts
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Deployment:
     program: Program
     component: pulumi.ComponentResource

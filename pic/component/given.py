@@ -18,7 +18,6 @@ from pic.component import wire
 from pic.component.wire import UNKNOWN, GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, sequence, text
 from pic.engine.drive import private_kubeconfig
 from pic.model.names import GATEWAY_API, SERVICE, SOURCE_KINDS
@@ -34,7 +33,7 @@ _SHAPING = "name", "namespace", "labels", "annotations"
 LookUp: TypeAlias = Callable[[str], Awaitable[Raw]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProviderCluster:
     """The settings of a Kubernetes provider that choose its cluster.
 
@@ -53,7 +52,7 @@ class ProviderCluster:
         return private_kubeconfig.is_content(self.kubeconfig)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Object:
     """One object of the program, of a kind that pic reads.
 

@@ -1,7 +1,7 @@
 """Finds what a component has deployed before, and refuses what would lose it. No I/O."""
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from itertools import chain, count
 
 from pic.backend import components
@@ -9,13 +9,12 @@ from pic.backend.components import ComponentRecord, StoredComponent
 from pic.backend.state import PROVIDER_TYPE, StackState
 from pic.core import component_wording
 from pic.core.errors import EngineError, RefusedError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.report import hosts_output
 from pic.snapshot import register
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ComponentState:
     """What the state of the stack has of a component.
 

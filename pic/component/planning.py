@@ -3,7 +3,7 @@
 import contextlib
 import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
 from pic.backend.components import ComponentRecord
@@ -16,7 +16,6 @@ from pic.component.past import ComponentState
 from pic.core import component_wording, wording
 from pic.core.clock import Clock
 from pic.core.errors import ClusterError, RefusedError, SettingsError, TargetError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
 from pic.engine.prepare import repair, unread, unread_register
@@ -38,7 +37,7 @@ from pic.snapshot.loose import part
 Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ComponentRequest:
     """All that a program says of one component, with its Outputs resolved.
 
@@ -66,7 +65,7 @@ class ComponentRequest:
     may_refresh: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ComponentReader:
     """Reads for components.
 

@@ -1,11 +1,10 @@
 """Reads the cluster for a preview, as it will be once the program has made its objects."""
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.component.given import Object, shape
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
 from pic.model.plan import Snapshot
@@ -34,7 +33,7 @@ def _form(body: Raw) -> Sequence[object]:
     return [shape(body), part(body, "metadata").get("uid")]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PreviewReader:
     """The cluster with objects of the program laid over it, as a `Source`."""
 
@@ -99,7 +98,7 @@ def _backends(source: Ingress) -> Iterator[ServiceBackend]:
     return (it for it in backends if isinstance(it, ServiceBackend))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _WithNamespaces:
     """A transport for which some namespaces are empty if they do not exist."""
 

@@ -16,7 +16,6 @@ from pulumi.runtime.settings import get_monitor
 from pic.backend import plugins, processes
 from pic.cluster import listing
 from pic.component.planning import Connect
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.declare.hooks import Hooks
 from pic.engine.drive import selection
@@ -33,7 +32,7 @@ def _root() -> Path:
     return Path(pulumi.get_root_directory() or ".").absolute()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Outside:
     """What a component reaches beyond the engine.
 

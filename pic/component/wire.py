@@ -2,10 +2,9 @@
 
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from pulumi.resource import DependencyResource
-
-from pic.core.frozen import frozen
 
 # What the engine sends for a value that only a deployment will know.
 UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9"
@@ -17,7 +16,7 @@ _OUTPUT = "d0e6a833031e9bbcd3f4e8bde6ca49a4"
 _GROUP = re.compile(r"kubernetes:(helm\.sh|yaml|kustomize)(/v\d)?:(Chart|Config\w+|Directory)")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class GroupMembers:
     """The output `resources` of charts or groups of files.
 

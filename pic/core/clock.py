@@ -3,11 +3,10 @@
 import sys
 import time
 from collections.abc import Callable
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 
-
-@frozen
+@dataclass(frozen=True, slots=True)
 class Clock:
     """The clock of a wait, and where its progress goes.
 

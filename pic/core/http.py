@@ -16,7 +16,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 from urllib.parse import unquote_to_bytes, urljoin, urlsplit
 
@@ -24,7 +24,6 @@ import urllib3
 from urllib3 import connection, exceptions
 from urllib3.util.ssl_ import create_urllib3_context
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 
 Pool: TypeAlias = urllib3.PoolManager
@@ -38,7 +37,7 @@ SERVER_FAULTS = (500, 502, 503, 504)
 _MOST_REDIRECTS = 10
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Timeouts:
     """How long to wait, in seconds, and how often to try again.
 
@@ -59,7 +58,7 @@ class Timeouts:
     retries: int = 3
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Policy:
     """What a client allows.
 
@@ -78,7 +77,7 @@ class Policy:
     reuse: bool = True
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Request:
     """A request; its representation shows no secret."""
 
@@ -88,7 +87,7 @@ class Request:
     body: bytes | None = field(default=None, repr=False)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Response:
     """A complete answer of any status."""
 

@@ -6,12 +6,11 @@ No package index has pic. Installers record the source in direct_url.json (PEP 6
 import json
 import re
 import subprocess
+from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
 from typing import Literal
 from urllib.parse import urlsplit, urlunsplit
-
-from pic.core.frozen import frozen
 
 DISTRIBUTION = "pangolin-ingress-controller"
 # The web address of the repository, without a closing slash. dev/release.py sets it.
@@ -21,7 +20,7 @@ _ROOT = Path(__file__).parents[2]
 _SCP_LIKE = re.compile(r"(?P<host>[^/]+?):(?!//)(?P<path>.+)")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Origin:
     """The source of an installation. What is not known is empty."""
 

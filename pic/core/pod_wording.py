@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from pic.core import credentials
 from pic.core.dataclass_json import restore
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping
 from pic.core.remedies import (
     Approve,
@@ -52,7 +51,7 @@ _VARIABLES = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Chart:
     """A release of the chart whose pod writes the stack file from the values.
 

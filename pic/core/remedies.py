@@ -1,9 +1,9 @@
 """Defines what a user can do about a problem. `pic.core.wording` puts these values into words."""
 
-from pic.core.frozen import frozen
+from dataclasses import dataclass
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Approve:
     """Let a held or refused change through.
 
@@ -16,7 +16,7 @@ class Approve:
     for_all: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Deploy:
     """Deploy the stack.
 
@@ -27,7 +27,7 @@ class Deploy:
     flags: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Set:
     """Change a setting.
 
@@ -40,7 +40,7 @@ class Set:
     value: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Init:
     """Give a value to a setting that `pic init` would choose.
 
@@ -53,31 +53,31 @@ class Init:
     flags: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Adopt:
     """Take the place of an earlier stack, whose name may be unknown."""
 
     stack: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class NewKey:
     """Replace the API key, which Pangolin does not accept."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class CreateSite:
     """Create a site that Pangolin does not have."""
 
     name: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RenameSite:
     """Choose another name for the site that pic is to create."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class UseSite:
     """Use a site that exists, and let pic create none."""
 

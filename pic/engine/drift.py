@@ -4,11 +4,10 @@ It ignores Ingresses: what they request since that deployment is a change, not d
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from pic.backend.state import StackState
-from pic.core.frozen import frozen
 from pic.engine.outcome.events import owner_of, target_of
 from pic.engine.prepare import repair
 from pic.model import field_paths
@@ -41,7 +40,7 @@ class DriftKind(StrEnum):
     UNTRACKED = "untracked"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DriftedObject:
     """A PangolinResource that differs from its declaration.
 
@@ -55,7 +54,7 @@ class DriftedObject:
     fields: tuple[FieldChange, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DriftedRecord:
     """A DNS record that differs from its declaration.
 
@@ -70,7 +69,7 @@ class DriftedRecord:
     live: tuple[str, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Drift:
     """All objects and records that differ from the last deployment, sorted by host.
 

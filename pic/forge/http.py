@@ -3,14 +3,13 @@
 import json
 import time
 from collections.abc import Iterator
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 from urllib.request import getproxies, proxy_bypass
 
 from pic.core import http
 from pic.core.errors import ForgeError
-from pic.core.frozen import frozen
 
 PAGE = 100
 TIMEOUTS = http.Timeouts(connect=30.0, read=30.0, total=600.0)
@@ -50,7 +49,7 @@ _KINDS: dict[int, type[ForgeError]] = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ForgeClient:
     """The address of an API, and the name and value of the header with its token."""
 

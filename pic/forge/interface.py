@@ -1,11 +1,11 @@
 """Defines what pic needs from a forge. A merge request of GitLab is a pull request here."""
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 
 LABEL = "pic-acknowledged"
 REPORT = "comment.md"
@@ -14,7 +14,7 @@ SNAPSHOT = "snapshot.json"
 LONGEST_REPORT = 1_000_000
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PullRequest:
     """A pull request, and its last commit."""
 
@@ -22,7 +22,7 @@ class PullRequest:
     commit: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Report:
     """What the review of a commit left.
 
@@ -37,7 +37,7 @@ class Report:
     may_be_posted: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Act:
     """Who did something, and when."""
 
@@ -45,7 +45,7 @@ class Act:
     time: datetime
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Comment:
     """A comment, who wrote it when, and the time of its last change."""
 

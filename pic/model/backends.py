@@ -5,11 +5,10 @@ provider and the Integration API all use the keys of `route_json`. Each adds its
 site and the health check.
 """
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from operator import attrgetter
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, text
 
 # Stands for a named port of a Service that the files of a review lack. It is never deployed.
@@ -57,7 +56,7 @@ class RewriteType(StrEnum):
     STRIP_PREFIX = "stripPrefix"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HealthCheck:
     """A health check of a backend. Only sites of the kind newt run one.
 
@@ -93,7 +92,7 @@ CHECK_OFF = HealthCheck(enabled=False)
 CHECK_UNKNOWN = HealthCheck(path="")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Backend:
     """Where Pangolin sends the requests for a host, or for one path of it.
 

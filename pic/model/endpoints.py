@@ -1,12 +1,10 @@
 """Defines what stands behind the Services of a cluster. Only explanations use it. No I/O."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import field
-
-from pic.core.frozen import frozen
+from dataclasses import dataclass, field
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Endpoint:
     """One entry of an EndpointSlice. A pod has one for each IP family.
 
@@ -20,7 +18,7 @@ class Endpoint:
     ports: Mapping[str, int]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Endpoints:
     """The endpoints of all Services, as far as pic could list them.
 

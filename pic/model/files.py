@@ -8,11 +8,10 @@ cannot see as `Unrendered`.
 
 import shlex
 from collections.abc import Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import IntEnum, StrEnum
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model.notices import Ref
 from pic.model.unused import Unused
 
@@ -21,7 +20,7 @@ RENDER_COMMAND = Ref("Flag", "", "--render-command")
 Bodies = Sequence[Mapping[str, object]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class SkippedFile:
     """A file that pic could not read, or a second object that differs from the first of its name.
 
@@ -40,7 +39,7 @@ class SkippedFile:
     place: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Misspelt:
     """An object that is nearly of a kind that pic reads, or has a key that is nearly right.
 
@@ -74,7 +73,7 @@ class OutputVisibility(StrEnum):
     MISSING = "missing"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Producer:
     """An object from which a tool makes or changes Ingresses, such as a HelmRelease.
 
@@ -114,7 +113,7 @@ class EntryRole(StrEnum):
     FILE = "file"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FileEntry:
     """An object or a file on one side of a review.
 
@@ -148,7 +147,7 @@ class Urgency(IntEnum):
     CHART_VERSION = 2
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Unrendered:
     """An object or a file whose effect on hosts a report does not show.
 
@@ -173,7 +172,7 @@ class Unrendered:
     cause: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FilesRead:
     """What pic read from the files of `--manifests`.
 

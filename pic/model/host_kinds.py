@@ -1,10 +1,11 @@
 """Describes the two kinds of live host, so that other code need not tell them apart. No I/O."""
 
-from pic.core.frozen import frozen
+from dataclasses import dataclass
+
 from pic.model.operators import Schema
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostKind:
     """What a target makes of a host, and the words in which reports speak of that.
 

@@ -9,11 +9,10 @@ remembers each host and its owner.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
 
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import Access, Rewrite
 from pic.model.notices import Misplaced, Reason, Ref
@@ -31,7 +30,7 @@ FOREGROUND = "foregroundDeletion"
 UNLISTED = "*"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Deletion:
     """A deletion that Kubernetes has begun: the object goes once its finalizers are removed.
 
@@ -44,7 +43,7 @@ class Deletion:
     finalizers: tuple[str, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Owner:
     """An Ingress, an HTTPRoute, a Gateway or a Service that a resource or a record comes from.
 
@@ -80,7 +79,7 @@ class Owner:
         return f"{self.kind}/{self.name}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ServiceBackend:
     """A backend that is a Service, as an Ingress names it.
 
@@ -107,7 +106,7 @@ def services_at(addresses: Iterable[str]) -> list[ServiceBackend]:
     return services
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ResourceBackend:
     """A backend that is not a Service, which pic cannot expose; `description` is `kind/name`."""
 
@@ -128,7 +127,7 @@ class PathType(StrEnum):
     IMPLEMENTATION_SPECIFIC = "ImplementationSpecific"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class IngressPath:
     """One path of a rule, as the Ingress has it.
 
@@ -148,7 +147,7 @@ class IngressPath:
     rewrite: Rewrite | None = None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Rule(HostOrPort):
     """One rule of an Ingress.
 
@@ -161,7 +160,7 @@ class Rule(HostOrPort):
     paths: tuple[IngressPath, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PortRules:
     """The rules of a Service, one for each public port.
 
@@ -181,7 +180,7 @@ class PortRules:
         return self.hosts.count(":")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class AnnotationMistakes:
     """What is wrong with the way in which a file writes the annotations of an Ingress.
 
@@ -197,7 +196,7 @@ class AnnotationMistakes:
     outside_annotations: tuple[Misplaced, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Ingress:
     """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form.
 
@@ -298,7 +297,7 @@ class Ingress:
         return f"the oldest {self.kind}" if self.created else f"the first {self.kind} by name"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class IngressClass:
     """An IngressClass.
 
@@ -312,7 +311,7 @@ class IngressClass:
     controller: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Middleware:
     """A Middleware of Traefik.
 
@@ -333,7 +332,7 @@ class Middleware:
     spec_hash: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ServicePort:
     """A port of a Service.
 
@@ -350,7 +349,7 @@ class ServicePort:
     protocol: str = "TCP"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Service:
     """A Service, as far as a backend depends on it.
 
@@ -377,7 +376,7 @@ class Service:
     labels: Mapping[str, str] = field(default_factory=dict)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Namespace:
     """A namespace of the cluster.
 

@@ -1,8 +1,7 @@
 """Defines how pic knows a part of a live host: read, remembered or unknown. No I/O."""
 
+from dataclasses import dataclass
 from enum import StrEnum
-
-from pic.core.frozen import frozen
 
 
 class Basis(StrEnum):
@@ -18,7 +17,7 @@ class Basis(StrEnum):
     UNKNOWN = "unknown"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Knowledge:
     """How pic knows one part of a live host.
 

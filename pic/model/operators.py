@@ -1,10 +1,9 @@
 """Knows the Pangolin operators: how they are recognised, their limits, kinds and CRD. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.core import wording
-from pic.core.frozen import frozen
 
 # Every known operator sets it on each PangolinResource.
 FINALIZER = "resource.pangolin.io/finalizer"
@@ -17,7 +16,7 @@ FAILURE = (
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class KnownOperator:
     """An operator that manages PangolinResources.
 
@@ -97,7 +96,7 @@ def described(finalizers: tuple[str, ...]) -> Iterator[str]:
         yield f"{finalizer}{owner}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Tunnel:
     """A PangolinTunnel.
 
@@ -112,7 +111,7 @@ class Tunnel:
     status: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Organization:
     """A PangolinOrganization.
 
@@ -129,7 +128,7 @@ class Organization:
     exact: tuple[str, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Schema:
     """What the target of the hosts can do: the installed CRD of PangolinResource, or Pangolin.
 

@@ -15,8 +15,8 @@ A field belongs here only if both of these are true:
 
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.core.json_values import integer, text
 
 Value = str | bool | int
@@ -25,7 +25,7 @@ _LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
 HOST_PATTERN = rf"(?:{_LABEL}\.)*{_LABEL}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ValueType:
     """The values that an option can have.
 
@@ -79,7 +79,7 @@ HOST_NAME = ValueType(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Option:
     """An annotation that pic passes on to Pangolin.
 

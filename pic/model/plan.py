@@ -18,13 +18,12 @@ waits until a user approves its *digest*, a hash of the change.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from operator import attrgetter
 from typing import ClassVar, Protocol
 
 from pic.core.errors import TargetError
-from pic.core.frozen import frozen
 from pic.model import field_paths
 from pic.model.access import NO_ACCESS, NO_HEADERS, Access, HeaderNames
 from pic.model.backends import Backend
@@ -61,7 +60,7 @@ PANGOLIN_API = "pangolin-api"
 PIHOLE = "pihole"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Unreadable:
     """An object that could not be parsed.
 
@@ -82,7 +81,7 @@ class Unreadable:
     hosts: tuple[str, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Unanswered:
     """A target that did not say what it has, and the reason.
 
@@ -94,7 +93,7 @@ class Unanswered:
     error: TargetError
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ReadFailure:
     """A target that a run was meant to read, and has not read, or not all of it.
 
@@ -172,7 +171,7 @@ def is_host(urn: str) -> bool:
     return KIND in urn or PUBLIC_TYPE in urn
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class TunnelRef:
     """`spec.tunnelRef`; a `namespace` of None means the namespace of the PangolinResource.
 
@@ -212,7 +211,7 @@ def listed_sites(text: str) -> tuple[str, ...]:
     return tuple(name.strip() for name in text.split(","))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HttpConfig:
     """`spec.httpConfig`; None is an absent field.
 
@@ -232,7 +231,7 @@ class HttpConfig:
     domain_id: str | None = None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Spec:
     """The fields of `spec` that pic writes; None is an absent field.
 
@@ -283,7 +282,7 @@ class Spec:
         return replace(self, enabled=enabled, http=http, access=access)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FieldChange:
     """One field that differs; `None` means that the field is absent.
 
@@ -300,7 +299,7 @@ class FieldChange:
 UNKNOWN_ACCESS = FieldChange(field_paths.ACCESS, "unknown", "as asked")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LiveResource(HostOrPort):
     """A host as its target has it, ours or not. This is all that other code may know of it.
 
@@ -461,7 +460,7 @@ class Maker(StrEnum):
     OTHER_CLUSTER = "cluster"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LiveRecord:
     """A DNS record in Pi-hole, ours or not.
 
@@ -499,7 +498,7 @@ class LiveRecord:
         return self.host, Family.of(self.ip)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Snapshot:
     """Everything that was read for one run. A kind is complete or the run ends.
 
@@ -613,7 +612,7 @@ class Snapshot:
         return self.published.private_unread if self.published else ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Resource(HostOrPort):
     """One host that should be exposed: a PangolinResource, or a resource in Pangolin itself.
 
@@ -665,7 +664,7 @@ class Resource(HostOrPort):
         return self.namespace, self.name
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Record:
     """One DNS record that should exist in Pi-hole.
 
@@ -688,7 +687,7 @@ class Record:
         return self.host, Family.of(self.ip)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Plan:
     """Everything that should exist, and what the user should know about it.
 
@@ -769,7 +768,7 @@ class OutsideChange(StrEnum):
     REMOVED = "removed"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class OutsideExposure:
     """A PangolinResource in the files of a branch.
 

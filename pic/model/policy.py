@@ -9,13 +9,12 @@ does.
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import lru_cache
 from ipaddress import ip_network
 from typing import Any
 
-from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, LOCKS, PASS, Access, AccessRule
 
 # In place of an `AccessLevel`, where something that pic could not read may let anyone in.
@@ -81,7 +80,7 @@ class AccessLevel(StrEnum):
     OFF = "off"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class AccessPolicy:
     """Everything that decides whether a visitor gets into a host or a port. It holds no secret.
 

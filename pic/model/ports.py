@@ -34,15 +34,9 @@ class Port(NamedTuple):
 
 
 class HostOrPort:
-    """Gives a frozen value the port that its field `host` names, once, when it is made.
+    """A value whose field `host` is a host, or the name of a port."""
 
-    Attributes:
-        port: None for a host. It is no field, so it cannot contradict `host`, and comparisons,
-            `replace` and stored forms do not see it.
-    """
-
-    __slots__ = ("port",)
-    port: Port | None
+    __slots__ = ()
 
     if TYPE_CHECKING:
 
@@ -50,7 +44,7 @@ class HostOrPort:
         def host(self) -> str:
             """A host, or the name of a port."""
 
-    def __post_init__(self) -> None:
-        # A plan makes many values for each host, so a name without a colon skips the call.
-        port = Port.named(self.host) if ":" in self.host else None
-        object.__setattr__(self, "port", port)
+    @property
+    def port(self) -> Port | None:
+        """The port that `host` names; None for a host."""
+        return Port.named(self.host) if ":" in self.host else None

@@ -1,11 +1,10 @@
 """Defines what can be wrong with a live host, and where on the way of a request. No I/O."""
 
 from collections.abc import Iterable
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
 from pic.model.notices import Stop
 
@@ -66,7 +65,7 @@ class Risk(StrEnum):
     UNVERIFIED = "unverified"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostProblem:
     """One thing that is wrong with a live host. With the readiness READY it is only a remark.
 

@@ -5,11 +5,9 @@ A proxy is an ingress controller, or a Gateway with `target: gateway`.
 
 import re
 from collections.abc import Iterable
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import StrEnum
 from ipaddress import ip_network
-
-from pic.core.frozen import frozen
 
 # Stands for all ranges in which no tunnel runs. RFC 5737 reserves it for documentation.
 ELSEWHERE = "192.0.2.0/24"
@@ -78,7 +76,7 @@ class FilterKind(StrEnum):
     UNREAD_PROXY = "unread proxy"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Filter:
     """Something that a proxy applies to a request: an annotation, a Middleware or a policy.
 
@@ -125,7 +123,7 @@ class MatchKind(StrEnum):
     EXPRESSION = "expression"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PathMatch:
     """The paths that a rule can match.
 
@@ -138,7 +136,7 @@ class PathMatch:
     conditional: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Reference:
     """An object that a rule names. A namespace that the rule leaves out is filled in.
 
@@ -153,7 +151,7 @@ class Reference:
     port: int | None = field(default=None, compare=False)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProxyRule:
     """A rule of an HTTPRoute or an IngressRoute, whether or not Pangolin could express it.
 
@@ -178,7 +176,7 @@ class ProxyRule:
     priority: int = 0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class IngressRoute:
     """An IngressRoute of Traefik. pic reads it only to judge a host.
 

@@ -9,10 +9,9 @@ resources that this stack has made. A *target* is Pangolin's word for a backend.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import IntEnum
 
-from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
 from pic.model.backends import Backend
 from pic.model.policy import AccessPolicy, Part
@@ -25,7 +24,7 @@ BY_ID = "#"
 MARK = "pic-"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Site:
     """A site: the tunnel of `pic:defaultTunnel`, the classes and the annotations.
 
@@ -49,7 +48,7 @@ class Site:
         return self.nice_id if is_plain else f"{BY_ID}{self.id}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Role:
     """A role of the organisation.
 
@@ -62,7 +61,7 @@ class Role:
     admin: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class User:
     """A user of the organisation."""
 
@@ -71,7 +70,7 @@ class User:
     username: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Members:
     """Who can be named to pass a login.
 
@@ -84,7 +83,7 @@ class Members:
     unread: Mapping[str, str] = field(default_factory=dict)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class BaseDomain:
     """A base domain of the organisation.
 
@@ -98,7 +97,7 @@ class BaseDomain:
     exact: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PublicTarget:
     """What the list says of a target.
 
@@ -116,7 +115,7 @@ class PublicTarget:
     id: int = field(default=0, compare=False)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ListedSite:
     """What the list of resources says of a site.
 
@@ -129,7 +128,7 @@ class ListedSite:
     online: bool | None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PublicResource(HostOrPort):
     """What the list says of a resource; neither its block nor its paths are in it.
 
@@ -178,7 +177,7 @@ class PublicResource(HostOrPort):
         return self.nice_id.startswith(MARK)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Detail:
     """What only a reading of the one resource shows.
 
@@ -228,7 +227,7 @@ class DetailLevel(IntEnum):
     WHOLE = 4
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Question:
     """What to read of one resource.
 
@@ -241,7 +240,7 @@ class Question:
     managed: Access = NO_ACCESS
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostReading:
     """What Pangolin has answered about one resource.
 
@@ -273,7 +272,7 @@ class HostReading:
         return not self.problem
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Published:
     """What one organisation has.
 
@@ -344,7 +343,7 @@ class Published:
         return next((it for it in self.domains if it.verified and it.base == base), None)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Known:
     """What pic remembers of an organisation.
 

@@ -5,8 +5,8 @@ may report too much but never too little.
 """
 
 from collections.abc import Collection, Iterable
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.model import expressions
 from pic.model.proxies import MatchKind, PathMatch
 
@@ -14,7 +14,7 @@ from pic.model.proxies import MatchKind, PathMatch
 _ANY_OTHER = "\0"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PathRoute:
     """Sends the requests for some paths to a backend.
 

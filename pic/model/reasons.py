@@ -4,11 +4,11 @@ A new notice needs an entry here and the code that finds it. `pic help REASON` p
 plain text.
 """
 
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Self
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Deploy, Init
 from pic.model import operators
 
@@ -31,7 +31,7 @@ class Fate(StrEnum):
     NONE = "n/a"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Advice:
     """What pic says about a reason: what happened, and what the user can do."""
 

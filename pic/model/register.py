@@ -15,13 +15,12 @@ list or a plugin in front of one of its routes.
 
 import hashlib
 from collections.abc import Collection, Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from functools import lru_cache
 from typing import NamedTuple
 
-from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access, AccessRule
 from pic.model.names import GATEWAY
 from pic.model.policy import OPEN, AccessPolicy, declared
@@ -59,7 +58,7 @@ class GoneBy(StrEnum):
     RENAMED = "renamed"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LastMove:
     """The move of a resource in Pangolin to another namespace, which takes several requests.
 
@@ -85,7 +84,7 @@ class PassedFilter(NamedTuple):
     marks: tuple[str, ...]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProxyEntry:
     """What pic last saw at the proxy that a host leads to.
 
@@ -120,7 +119,7 @@ class ProxyEntry:
         return bool(self.logins or self.filters or self.passed)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostEntry(HostOrPort):
     """What pic remembers of a public host.
 
@@ -275,7 +274,7 @@ class HostEntry(HostOrPort):
         return bool(owners) and not any(it in namespaces for it in owners)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordEntry:
     """What pic remembers of a DNS record.
 
@@ -306,7 +305,7 @@ class RecordEntry:
 AnyEntry = HostEntry | RecordEntry
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Bucket:
     """A sixteenth of the register, which is one ConfigMap.
 
@@ -337,7 +336,7 @@ class RegisterStatus(StrEnum):
     READ = "read"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Register:
     """The register of a stack.
 
@@ -377,7 +376,7 @@ class Register:
         return buckets
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StateMemory:
     """What Pulumi's state knows of the last deployment.
 

@@ -5,17 +5,17 @@ it that is more open than the old rule which did. The proof rules that out for e
 assumes that any two rules may fit the same request, and so fails for some lists that are stricter.
 """
 
+from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import lru_cache
 from itertools import product
 
-from pic.core.frozen import frozen
 from pic.model.access import ALLOW, OPENNESS, PASS, AccessRule
 from pic.model.policy import DENY_EVERY_ADDRESS
 from pic.model.rule_lists import Rules
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Decision:
     """A rule that may decide a request, or the end of a list, which decides all other requests.
 

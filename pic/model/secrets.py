@@ -5,10 +5,8 @@ an Ingress.
 """
 
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import NamedTuple
-
-from pic.core.frozen import frozen
 
 # Only a Secret with this label and the value `true` is pic's to read.
 LABEL = "pic.ingress.k8s.io/secret"
@@ -16,7 +14,7 @@ LABEL = "pic.ingress.k8s.io/secret"
 KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Secret:
     """What a run has found out about a Secret that a source names.
 

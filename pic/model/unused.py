@@ -1,13 +1,12 @@
 """Defines an object that has annotations of pic or routes hosts, but is not planned. No I/O."""
 
-from dataclasses import field
+from dataclasses import dataclass, field
 
-from pic.core.frozen import frozen
 from pic.model.ingress import ParentRef
 from pic.model.notices import Ref
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Unused:
     """What such an object says. Only planning knows the settings, and so whether pic is meant.
 

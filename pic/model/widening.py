@@ -10,9 +10,8 @@ No other code decides whether a change opens a host. No I/O.
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
-from pic.core.frozen import frozen
 from pic.model import rule_lists, rule_proof
 from pic.model.access import LOCKS
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part, drop_origin_rules
@@ -25,7 +24,7 @@ _LIST_NOUNS = {Part.ROLES: "role", Part.USERS: "user", Part.EMAILS: "email"}
 _LOGIN_UNREAD = "that is so only if the host had a login from the dashboard, which pic has not read"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Widening:
     """One reason why a visitor might get in who could not before.
 

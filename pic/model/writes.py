@@ -11,9 +11,8 @@ A lock is a password, a PIN or basic authentication.
 import contextlib
 import json
 from collections.abc import Iterable, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping
 from pic.model import access
 from pic.model.access import NO_ACCESS, Access
@@ -27,7 +26,7 @@ BEGUN = "/unconfirmed"
 _UNCONFIRMED_PREFIX = "2-unnoted"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Writes:
     """The unconfirmed writes of one stack, and the ids that Pangolin gave to its locks.
 

@@ -11,12 +11,11 @@ import hashlib
 import json
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field, fields, replace
+from dataclasses import dataclass, field, fields, replace
 from operator import attrgetter
 from typing import TypeGuard
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import field_paths, serialise
 from pic.model.backends import Backend
 from pic.model.ingress import Key, Owner
@@ -45,7 +44,7 @@ from pic.planning.ownership.next_register import changed_buckets
 from pic.planning.sources.paths import as_written, unmarked
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordUpdate:
     """A DNS record of ours whose live address differs from the planned one."""
 
@@ -53,7 +52,7 @@ class RecordUpdate:
     live: LiveRecord
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordChanges:
     """What would change in Pi-hole, each part sorted by host, family and address.
 
@@ -225,7 +224,7 @@ def _are_maps(value: object) -> TypeGuard[list[Mapping[str, object]]]:
 DIGEST_LENGTH = 12
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Update:
     """A live object that a run changes in place."""
 
@@ -253,7 +252,7 @@ class Update:
         return text
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Move:
     """A host whose object moves to another namespace: deleted there, created here."""
 
@@ -261,7 +260,7 @@ class Move:
     live: LiveResource
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Waiting:
     """A planned resource that waits until Kubernetes has deleted an object of its name or host."""
 
@@ -269,7 +268,7 @@ class Waiting:
     live: LiveResource
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Weakening:
     """A host that loses login or block, or lets more visitors pass.
 
@@ -287,7 +286,7 @@ class Weakening:
         return self.resource.host
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Changes:
     """Everything that would change, each part sorted by host.
 

@@ -5,9 +5,9 @@ classification, so that they agree on which hosts become public. No I/O.
 """
 
 from collections.abc import Iterable
+from dataclasses import dataclass
 from enum import StrEnum
 
-from pic.core.frozen import frozen
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
 from pic.model.policy import AccessLevel
@@ -32,7 +32,7 @@ class Action(StrEnum):
     KEEP = "kept"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostChange:
     """The classified change of one host.
 

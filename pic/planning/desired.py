@@ -1,10 +1,9 @@
 """Defines the desired state: what the sources ask for, before the guard has judged it."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import field, fields
+from dataclasses import dataclass, field, fields
 from typing import NamedTuple
 
-from pic.core.frozen import frozen
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Problem, Ref, Stop
 from pic.model.plan import Record, Resource
@@ -73,7 +72,7 @@ class ProtectionRequest(NamedTuple):
     cause: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Desired:
     """The resources and DNS records that should exist, with all that later steps need to know.
 

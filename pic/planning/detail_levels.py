@@ -6,10 +6,9 @@ host asks for more.
 """
 
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
@@ -47,7 +46,7 @@ _MINIMUM_LEVEL = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ReadOptions:
     """How much a run reads: a mode for all hosts, and higher detail levels for single resources."""
 

@@ -3,11 +3,11 @@
 import textwrap
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
 
 from pic.core import wording
 from pic.core.errors import EngineError, PicError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.text import json_text
 
 # Of the JSON: it changes when readers have to change.
@@ -29,7 +29,7 @@ class CheckStatus(StrEnum):
     SKIPPED = "skipped"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Finding:
     """One line of the doctor.
 

@@ -9,13 +9,12 @@ import re
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum
 
 import yaml
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, text
 from pic.core.text import visible
 from pic.model.notices import Ref
@@ -74,7 +73,7 @@ _WORDS = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Entry:
     """One resource of Pangolin. In camel case, its fields are the keys of its JSON.
 
@@ -113,7 +112,7 @@ class Entry:
     dashboard_login: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Import:
     """The result of an import.
 

@@ -5,9 +5,8 @@ watcher and its next run read it again, and plan from that. So both arrive at th
 """
 
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model import unmanaged
 from pic.model.policy import Part
 from pic.model.published import DetailLevel, HostReading, PublicResource
@@ -17,7 +16,7 @@ from pic.run.run_context import RunContext, read_in_detail, with_readings
 Readings = Mapping[ResourceId, HostReading]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class AuditComparison:
     """One plan, compared with the live hosts both without and with the audit's readings.
 

@@ -1,8 +1,7 @@
 """Compares the cluster with and without the files of a branch, and builds the review of it."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model.files import FilesRead, Unrendered
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Snapshot
@@ -20,7 +19,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Comparison:
     """The plan for the cluster with a branch's files applied, and what its review needs.
 

@@ -9,7 +9,7 @@ import ssl
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import partial
 from urllib.parse import urlsplit
@@ -17,7 +17,6 @@ from urllib.parse import urlsplit
 from pic.cluster import status
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
-from pic.core.frozen import frozen
 from pic.model.policy import AccessLevel
 from pic.model.problems import HostProblem, Link, ReadyState, Risk
 
@@ -66,7 +65,7 @@ _EXPECTED: Mapping[str, set[ProbeOutcome]] = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProbeResult:
     """What a host answers, and how pic knows.
 

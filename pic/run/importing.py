@@ -7,13 +7,12 @@ objects and settings. So what remains was proved together, exactly as it is prin
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.text import visible
 from pic.model.notices import Ref
 from pic.model.plan import Resource, Snapshot, listed_sites
@@ -45,7 +44,7 @@ FindControllers = Callable[[Transport, Settings], Sequence[ControllerEntry]]
 EXTERNAL_NAMESPACE = "pic-external"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ImportRequest:
     """What an import depends on, besides Pangolin and the cluster.
 

@@ -2,9 +2,8 @@
 
 import logging
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
-from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.core.wording import Renderer
 from pic.model.ingress import Ingress
@@ -17,7 +16,7 @@ Values = Mapping[tuple[Ref, str], str]
 """The values of annotations, by object and key."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LogLine:
     """One line of the log.
 

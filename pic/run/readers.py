@@ -1,13 +1,12 @@
 """Reads snapshots of the cluster and the targets. `pic.run.sources` reads them from files."""
 
 from collections.abc import Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import NoReturn, Protocol
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import HostReading
 from pic.model.resource_id import ResourceId
@@ -24,7 +23,7 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import DetailRequest, HostReader, ReadTimeouts
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DetailReader:
     """Reads what Pangolin's list of resources does not show of a host, such as rules and paths.
 
@@ -74,7 +73,7 @@ NO_DETAIL_READER = DetailReader()
 NO_CLUSTER: Transport = _NoCluster()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Reading:
     """A snapshot, with the means to read more. The defaults suit files, which have no server.
 
@@ -122,7 +121,7 @@ class SnapshotReader(Protocol):
         """Return a snapshot, with the means to read more."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ClusterReader:
     """The cluster and the active targets, as a `SnapshotReader`."""
 

@@ -5,12 +5,11 @@ same plan for the same cluster.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 from pic.backend.state import StackState
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
-from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
@@ -35,7 +34,7 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RunContext:
     """Everything that a run has read and planned before it declares anything.
 

@@ -2,10 +2,9 @@
 
 import sys
 from collections.abc import Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 from pic.cluster import listing
-from pic.core.frozen import frozen
 from pic.run import readers, servers
 from pic.run.readers import DetailReader, Reading
 from pic.settings.parse import Settings
@@ -13,7 +12,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propose
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Sources:
     """The `SnapshotReader` for the inputs that a verb's flags name.
 

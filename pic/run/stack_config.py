@@ -3,13 +3,12 @@
 import hashlib
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 from pic.model.names import label_value
 from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
@@ -25,7 +24,7 @@ if TYPE_CHECKING:
 OFFLINE_STACK = "offline"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StackConfig:
     """The settings of one run, and which live objects are ours.
 

@@ -1,11 +1,11 @@
 """Defines what a setting is, and the words that some settings allow. No I/O."""
 
 import dataclasses
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Generic, TypeVar, cast
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.settings import readers
 
 T = TypeVar("T")
@@ -98,7 +98,7 @@ class Scheme(StrEnum):
     HTTPS = "https"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Values(Generic[T_co]):
     """The values that a setting allows.
 
@@ -142,7 +142,7 @@ def setting(
     return dataclasses.field(default=default, metadata=metadata)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Field:
     """The declaration of one setting. `setting` and `Values` describe the other attributes.
 

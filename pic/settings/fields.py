@@ -9,12 +9,12 @@ requires every one declared without a default. No I/O.
 
 import ipaddress
 from collections.abc import Mapping
+from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 from typing import Any, NamedTuple
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import ServiceBackend
 from pic.settings import addresses, ports, readers
@@ -240,7 +240,7 @@ def _host_or_port(value: object) -> str:
         raise InvalidValueError from error
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Settings:
     """The parsed settings of a stack. `max_removals` is `pic:maxRemovals` in a stack file.
 

@@ -6,10 +6,10 @@ that a branch is confined to all come from these rows. A new kind needs a row he
 """
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from functools import partial
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.plan import VERSION
 from pic.settings.fields import OWN_NAMESPACE, GatewayTarget
@@ -149,7 +149,7 @@ def _has_default_class(settings: Settings) -> bool:
     return _exposes(settings) and "" in settings.ingress_classes
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Kind:
     """A kind that pic lists.
 

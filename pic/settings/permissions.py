@@ -5,9 +5,9 @@ The permissions to read come from `pic.settings.kinds`. Those to write come from
 """
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 from itertools import product
 
-from pic.core.frozen import frozen
 from pic.settings.kinds import (
     ENDPOINT_SLICES,
     HTTP_ROUTE,
@@ -29,7 +29,7 @@ _OF_PROXIES = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Permission:
     """One verb on one resource.
 

@@ -6,11 +6,11 @@ Pulumi reads and writes the same file. The settings of pic are the keys of `conf
 
 import re
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import wording, yaml_text
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.core.yaml_text import KeyPath, YamlError
 from pic.settings import misplaced, other_sources, pulumi_yaml
@@ -33,7 +33,7 @@ def short_name(stack: str) -> str:
     return stack.rpartition("/")[2]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StackFile:
     """The stack file of one stack.
 

@@ -5,11 +5,10 @@ the right behaviour from its row here.
 """
 
 from collections.abc import Collection, Mapping
-from dataclasses import fields
+from dataclasses import dataclass, fields
 from enum import StrEnum
 from functools import cache
 
-from pic.core.frozen import frozen
 from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR, HostKind
 
 
@@ -21,7 +20,7 @@ class TargetName(StrEnum):
     PIHOLE = "pihole"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Capabilities:
     """What a target can do, or all targets of a stack together.
 

@@ -5,10 +5,9 @@ object that cannot be parsed becomes `Unreadable` and affects no other object. N
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, TypeVar
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model import names
 from pic.model.files import FilesRead
@@ -49,7 +48,7 @@ if TYPE_CHECKING:
 Going = TypeVar("Going", Ingress, LiveResource)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RawSnapshot:
     """Raw objects by kind. A kind that is not a key was not read.
 

@@ -1,15 +1,14 @@
 """Defines a PangolinResource in the cluster as a live host. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
-from pic.core.frozen import frozen
 from pic.model import field_paths, names, serialise
 from pic.model.plan import FieldChange, LiveResource, Resource, Spec, TunnelRef
 from pic.planning.changes import spec_changes
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class OperatorObject(LiveResource):
     """A PangolinResource. pic knows what it asks an operator for, and not what is in force.
 
@@ -46,7 +45,7 @@ class OperatorObject(LiveResource):
     @property
     def held_spec(self) -> Spec:
         """The live fields that pic owns. To declare the others would make pic their owner."""
-        spec = super(OperatorObject, self).held_spec  # noqa: UP008 - has slots
+        spec = super(OperatorObject, self).held_spec
         owned = self.owned
         http = spec.http
         # A tenant may have written another namespace's host into it. pic never declares that host.

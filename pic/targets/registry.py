@@ -6,9 +6,9 @@ to `CAPABILITIES` in `pic.settings.targets`.
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from importlib import import_module
 
-from pic.core.frozen import frozen
 from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
 from pic.planning import plan as planning
 from pic.planning.decision_log import DecisionLog
@@ -28,7 +28,7 @@ from pic.settings.targets import CAPABILITIES, TargetName
 from pic.targets.base.interface import DetailRequest, Target
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class TargetEntry:
     """What a run knows of a target without loading it. States store the token and the hook names.
 

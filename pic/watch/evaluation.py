@@ -14,7 +14,6 @@ from pic.cluster import listing, secrets, write_backs
 from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.errors import TargetError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import LOCKS
 from pic.model.operators import Schema
@@ -46,7 +45,7 @@ TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, answer=5.0)
 SECRETS_A_CHECK = 16
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class TargetReading:
     """What the targets hold themselves, or why they could not be read, as in a `RawSnapshot`."""
 
@@ -78,7 +77,7 @@ Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[
 """The changes of the store so far, the records, and the namespaces."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Evaluation:
     """The result of an evaluation.
 

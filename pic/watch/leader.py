@@ -13,7 +13,6 @@ from datetime import UTC, datetime, timedelta
 from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core.clock import boot_clock
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.model import names
 
@@ -38,7 +37,7 @@ def _wall_clock() -> datetime:
     return datetime.now(UTC)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LeaseTimes:
     """The times of an election, in seconds, under the names of client-go.
 
@@ -55,7 +54,7 @@ class LeaseTimes:
     renew_deadline: float = 30.0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Lease:
     """A Lease as the API server returned it."""
 

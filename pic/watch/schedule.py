@@ -6,10 +6,9 @@ All times are seconds of one clock that never goes back.
 """
 
 import math
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum
 
-from pic.core.frozen import frozen
 from pic.settings.parse import Settings
 from pic.watch.runner.run_report import RunReport
 
@@ -25,7 +24,7 @@ class LoopAction(Enum):
     RUN = "run"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Decision:
     """What the loop does now.
 
@@ -37,7 +36,7 @@ class Decision:
     until: float = NEVER
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Intervals:
     """How long the watcher waits, in seconds.
 
@@ -76,7 +75,7 @@ class Intervals:
         return min(self.quiet, max(self.leading, 0.001) * math.pow(2, min(burst - 1, 32)))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class EvaluationResult:
     """The result of an evaluation.
 
@@ -95,7 +94,7 @@ class EvaluationResult:
     closes: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RunSuppression:
     """The work for which the watcher starts no further run.
 
@@ -121,7 +120,7 @@ class RunSuppression:
         return verdict.work == self.work and not self.repeatable and not resync
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ScheduleState:
     """What has happened so far.
 

@@ -4,14 +4,13 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport, Timeouts
 from pic.core import logs, wording
-from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.model.ingress import Owner
 from pic.model.names import POD
@@ -40,7 +39,7 @@ from pic.watch.wakeup import Wakeup
 TIMEOUTS = Timeouts(read=15.0, retries=0)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class WatchConfig:
     """The settings of a watcher.
 
@@ -68,7 +67,7 @@ class WatchConfig:
         return (sys.executable, "-m", "pic", *self.arguments, *approved, "--report", str(report))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Dependencies:
     """The connections of a watcher to the cluster and to the process around it.
 

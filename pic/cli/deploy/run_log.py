@@ -6,9 +6,8 @@ so that existing log filters keep working.
 
 import logging
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
-from pic.core.frozen import frozen
 from pic.engine.outcome.events import Failure, Outcome, host_of
 from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.notices import Ref
@@ -31,7 +30,7 @@ RESULTS: Mapping[str, str] = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LogContext:
     """What the log has to know of a run: the plan, the changes, and the Ingresses behind them.
 

@@ -4,6 +4,7 @@ import os
 import platform
 import subprocess
 from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.cli import foreign
@@ -11,7 +12,6 @@ from pic.cli.project_files import environment_folder
 from pic.cli.project_files.requirements import NAMES_PIC
 from pic.cli.setup import tenants
 from pic.core import wording, yaml_text
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.core.yaml_text import YamlError
 from pic.engine.drive import loopback, selection
@@ -31,7 +31,7 @@ _MISSING = """import importlib.util, sys
 print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class CheckedStack:
     """The stack, as far as it could be read.
 

@@ -4,13 +4,12 @@ import argparse
 import io
 import tempfile
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cache, partial
 from pathlib import Path
 
 from pic.cli.review import file_flags
 from pic.core.errors import ManifestError
-from pic.core.frozen import frozen
 from pic.model.files import FilesRead
 from pic.run.offline import side_settings
 from pic.run.offline.side_settings import Choice, SideSettings
@@ -29,7 +28,7 @@ from pic.snapshot.files.sides import Sides
 from pic.snapshot.files.yaml_reader import DocumentCache
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Side:
     """The paths of the base or of the branch, and how to read them."""
 
@@ -38,7 +37,7 @@ class _Side:
     options: FileOptions
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Rendered:
     """The output of `--render-command` for one side.
 

@@ -8,7 +8,7 @@ import json
 import secrets
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -28,7 +28,6 @@ from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
 from pic.core import wording
 from pic.core.errors import ClusterError, PicError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.remedies import Set
 from pic.planning.ownership import rebuild
 from pic.report.layout.blocks import sentence
@@ -45,7 +44,7 @@ _SITE = "defaultTunnel"
 _NOT_READY = "The stack is not ready."
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class BindResult:
     """The output of `pic init`, and its exit code.
 

@@ -1,6 +1,7 @@
 """Sets up the account of a schedule's job for `pic init`: shows the steps, asks, and takes them."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.cli.project_files import pipeline_files, single_workflows
@@ -11,7 +12,6 @@ from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ClusterAccess, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.pod_wording import USUAL_NAMESPACE
 from pic.run import stack_config
 from pic.settings.kinds import register_namespace
@@ -26,7 +26,7 @@ _HALFWAY = (
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Job:
     """The account of one job, and the way to its cluster."""
 

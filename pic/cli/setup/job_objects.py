@@ -6,9 +6,8 @@ The roles have the permissions that `pic doctor` checks for `pic up`, and those 
 import hashlib
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.settings.parse import Settings
 from pic.settings.permissions import Permission, register_permissions
@@ -27,7 +26,7 @@ CLUSTER_ROLE = "ClusterRole"
 CLUSTER_BINDING = "ClusterRoleBinding"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class JobObject:
     """One object of the account.
 

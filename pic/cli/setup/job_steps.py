@@ -1,6 +1,7 @@
 """Compares the account of a schedule's job with the cluster, and takes the steps that are left."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import assert_never
 
@@ -8,7 +9,6 @@ from pic.cli.setup.job_objects import BINDING, CLUSTER_BINDING, LABEL, NAMESPACE
 from pic.cluster.listing import StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError, RefusedError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.snapshot.loose import maps_at, name_of, word
 
@@ -23,7 +23,7 @@ class JobAction(StrEnum):
     DELETE = "delete"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class JobStep:
     """One write.
 

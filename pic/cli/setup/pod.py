@@ -8,7 +8,7 @@ Pulumi, because the state must not hold the secret of its newt.
 import socket
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from pic.backend.command import Command
@@ -26,7 +26,6 @@ from pic.core.errors import (
     SettingsError,
     TargetError,
 )
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.pod_wording import Chart, Pod
 from pic.core.remedies import Set
@@ -47,7 +46,7 @@ from pic.targets.pangolin_api import provisioning
 FAILED = "SetupFailed"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ChartValues:
     """What the chart has derived from its values.
 

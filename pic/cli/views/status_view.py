@@ -2,7 +2,7 @@
 
 import argparse
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 from pic.cli.review import reporting
 from pic.cli.views import record_view
@@ -10,7 +10,6 @@ from pic.cluster import status
 from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.errors import RefusedError
-from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.core.text import table, visible
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
@@ -33,7 +32,7 @@ from pic.run.status_checks.records import RecordRow
 _UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Shown:
     """What `pic status` prints.
 

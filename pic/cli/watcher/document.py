@@ -6,14 +6,13 @@ It has results only: no setting, no address of a server, and nothing with which 
 import json
 import lzma
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, field, replace
+from dataclasses import asdict, dataclass, field, replace
 
 from pic.cli.views.status_view import Shown
 from pic.cluster import mailbox
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.dataclass_json import restore
 from pic.core.errors import FailureClass, TargetError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping, maps, text
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import acknowledging
@@ -26,7 +25,7 @@ VERSION = 1
 _LARGEST_JSON = 256 * 2**20
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Explained:
     """What `pic explain` prints for one host."""
 
@@ -34,7 +33,7 @@ class Explained:
     json: Json
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Status:
     """What a watcher publishes.
 

@@ -5,6 +5,7 @@ Nothing here reads a Secret or connects to a target, so no API key can leave thi
 
 import argparse
 from collections.abc import Mapping
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.cli import common, foreign
@@ -17,7 +18,6 @@ from pic.cluster.mailbox import Mailbox
 from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
 from pic.core.pod_wording import USUAL_NAMESPACE, Pod
 from pic.core.text import duration, visible
@@ -29,7 +29,7 @@ from pic.settings.stack_file import short_name, stacks
 from pic.watch import presence
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FoundStatus:
     """A published status, and where it is.
 

@@ -1,16 +1,15 @@
 """Groups the declarations of a target with all that the engine needs to register them."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 import pulumi
 
-from pic.core.frozen import frozen
 from pic.engine.declare.hooks import Bindings
 from pic.targets.base.interface import Declaration, Declarations
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ResourcePlace:
     """Where in a stack resources go. By default that is a stack of pic's own.
 
@@ -30,7 +29,7 @@ class ResourcePlace:
 STACK = ResourcePlace()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Batch:
     """The declarations of one target, with the provider and the hooks of its resources.
 

@@ -4,14 +4,15 @@ A deployment can need several passes, and each may declare a little less or more
 plan. Each pass gets a value of its own, so the final plan stays what the user has agreed to.
 """
 
+from dataclasses import dataclass
+
 from pic.backend.state import StackState
-from pic.core.frozen import frozen
 from pic.engine.declare.scope import Scope
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.run.run_context import RunContext
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class EnginePass:
     """What the program declares in one pass of the engine.
 

@@ -8,6 +8,7 @@ import asyncio
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from functools import partial
 from operator import itemgetter
 from typing import TypeVar
@@ -21,7 +22,6 @@ from pulumi import (
 
 from pic.cluster import events
 from pic.cluster.events import EVENTS_A_RUN
-from pic.core.frozen import frozen
 from pic.model.notices import Level
 from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.changes import Changes, RecordChanges
@@ -46,7 +46,7 @@ BEFORE_ADOPT = "before-update"
 BEFORE_REPLACE = "before-create"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Bindings:
     """The hooks of resources.
 
@@ -205,7 +205,7 @@ def _step(
     return EngineStep(inputs or {}, args.old_outputs or {}, args.new_outputs or {}, owners, context)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class EventShares:
     """Which changes of a run become Events.
 

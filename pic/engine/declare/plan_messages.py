@@ -1,10 +1,9 @@
 """Chooses what a program logs about its plan: the notices, the changes, and what is held."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.text import visible
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.engine.prepare.repair import Untracked
@@ -23,7 +22,7 @@ from pic.settings.stack_file import PROJECT
 Message = tuple[Level, str]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PlanView:
     """How a program shows its changes.
 

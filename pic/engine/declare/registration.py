@@ -3,6 +3,7 @@
 import asyncio
 import os
 from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
@@ -10,7 +11,6 @@ import pulumi
 from pulumi_kubernetes import Provider as KubernetesProvider
 from pulumi_kubernetes.provider import KubeClientSettingsArgs, ProviderArgs
 
-from pic.core.frozen import frozen
 from pic.engine.declare import public_registration, sdk_internals
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.settings import readers
@@ -20,7 +20,7 @@ SWITCH = "PIC_FAST_REGISTRATION"
 _UPSERT = "upsert_existing_objects"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Order:
     """What is registered when.
 

@@ -7,7 +7,7 @@ reads the configuration or the command line, and all outputs leave through `Chec
 import asyncio
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from types import MappingProxyType
 
@@ -20,7 +20,6 @@ from pic.core.errors import (
     RefusedError,
     TargetError,
 )
-from pic.core.frozen import frozen
 from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.engine.declare.engine_pass import EnginePass
@@ -50,7 +49,7 @@ def _fail(message: str) -> None:
     raise pulumi.RunError(message)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Checks:
     """What a plain `pulumi up` does around the declarations.
 

@@ -8,6 +8,7 @@ import logging
 import os
 import sys
 from collections.abc import Mapping
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import cast
@@ -19,7 +20,6 @@ from pulumi.automation import LocalWorkspace, OutputMap, PulumiCommand, UpdateSu
 from pic.backend import run_records
 from pic.backend.command import Command
 from pic.core.errors import EngineError
-from pic.core.frozen import frozen
 from pic.engine.drive import loopback
 
 PARALLEL = 32  # steps at the same time: they wait for the API server, not for a processor
@@ -33,7 +33,7 @@ MIB_PER_HOST = 0.3
 OVERRIDES = ("GOGC", "GOMEMLIMIT", "KUBECONFIG", "PULUMI_PARALLEL")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Automation:
     """The API over the project in a folder.
 

@@ -1,9 +1,9 @@
 """Compares the engine's preview with the changes of the plan. No I/O."""
 
 from collections.abc import Collection
+from dataclasses import dataclass
 
 from pic.backend.obstacles import is_bookkeeping
-from pic.core.frozen import frozen
 from pic.engine.outcome.events import Outcome, host_of
 from pic.model.plan import record_id
 from pic.run.run_context import RunContext
@@ -11,7 +11,7 @@ from pic.run.run_context import RunContext
 _WRITING = ("create", "create-replacement", "import-replacement", "update")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Preview:
     """The engine's answer about a plan.
 
@@ -24,7 +24,7 @@ class Preview:
     skipped: frozenset[str] = frozenset()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Agreement:
     """Where the engine and the plan differ, each as sorted hosts and records.
 

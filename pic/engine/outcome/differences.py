@@ -1,9 +1,8 @@
 """Says how a host differs between two states of a stack, for a reader of the history."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
-from pic.core.frozen import frozen
 from pic.core.json_values import mapping
 from pic.model import field_paths
 from pic.model.plan import FieldChange, Spec
@@ -14,7 +13,7 @@ from pic.snapshot import register
 _BY_ID = "#"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Side:
     """A host as one deployment has declared it."""
 

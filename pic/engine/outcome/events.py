@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from pic.backend.obstacles import STACK_TYPE, is_bookkeeping
 from pic.core import envelope
 from pic.core.errors import EngineError, FailureClass, PicError, TargetError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import KIND, RECORD_TYPE, is_host, record_id
@@ -58,7 +57,7 @@ _NAMESPACE_GONE = re.compile(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Failure:
     """A resource that failed: the engine could not create, update or delete it.
 
@@ -371,7 +370,7 @@ def counts_as_text(counts: Mapping[str, int]) -> str:
     return ", ".join(f"{count} {word}" for word, count in sorted(by_word.items()))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DeployResult:
     """What a run did.
 

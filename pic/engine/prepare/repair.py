@@ -6,13 +6,12 @@ both by comparing the state with the snapshot.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from types import MappingProxyType
 from typing import Any
 
 from pic.backend.state import StackState, StateResource
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.engine.outcome.events import Outcome
 from pic.model import serialise
@@ -178,7 +177,7 @@ def _same(resource: Resource, last: StateResource, declared: Mapping[str, Raw]) 
     )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Untracked:
     """Our live objects and DNS records that must be deleted, but are not in the state.
 

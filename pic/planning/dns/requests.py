@@ -7,13 +7,12 @@ every client to itself, and a record of the name of the Pi-hole takes its web in
 
 import ipaddress
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
 
 from pic.core import lists, wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
@@ -174,7 +173,7 @@ KEYS = (
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DnsRequest:
     """A host that an Ingress requests records for.
 

@@ -11,7 +11,6 @@ from itertools import chain, islice
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from pic.core import lists, wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
@@ -62,7 +61,7 @@ UNREAD = PlannedAction(None, "Pi-hole was not read")
 _PLANNED_ACTIONS = {it.action: it for it in (CREATED, MOVED, REMOVED)}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordFact:
     """One DNS record of a host.
 
@@ -189,7 +188,7 @@ LIVE = "live object"
 _LOCK_OF_ANNOTATION = {name: lock for lock, name in SECRET_REFS.items()}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Fact:
     """One value that planning used, and where it came from."""
 
@@ -198,7 +197,7 @@ class Fact:
     origin: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PathFact:
     """One path of a host.
 
@@ -216,7 +215,7 @@ class PathFact:
     target: Backend | None = None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Claimant:
     """An Ingress that has a rule for a host, and whether it gets the host."""
 
@@ -226,7 +225,7 @@ class Claimant:
     fate: HostFate
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Explanation(HostOrPort):
     """Everything that decided about a host.
 

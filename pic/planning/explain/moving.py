@@ -4,12 +4,11 @@ What a source asks for, and which protection it loses, comes from the functions 
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, PathType
 from pic.model.notices import Reason
@@ -33,7 +32,7 @@ _NO_SOURCE = (
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Migration:
     """What changes for one Ingress, HTTPRoute or Service.
 
@@ -78,7 +77,7 @@ class Migration:
         return found.row.here_in_text
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Moves:
     """What changes for the sources of a controller, sorted by namespace and name.
 

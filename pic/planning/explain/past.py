@@ -5,11 +5,10 @@ it. The register knows since when each host has been exposed, and when it went. 
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model.plan import FieldChange
 from pic.model.register import AnyEntry, GoneBy, HostEntry, Register
 
@@ -23,7 +22,7 @@ class What(StrEnum):
     REMOVED = "removed"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Deployment:
     """One run of the engine.
 
@@ -53,7 +52,7 @@ class Deployment:
         return self.result not in ("", "succeeded")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Happening:
     """One thing that happened to a host, or to one DNS record of it.
 
@@ -95,7 +94,7 @@ class Happening:
         return self.host, self.is_record
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostHistory:
     """Everything that pic can tell, the latest first.
 

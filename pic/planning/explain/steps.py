@@ -1,14 +1,13 @@
 """Defines what `pic explain` finds at each link on the way of a request."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model.notices import Reason, Stop
 from pic.model.problems import HostProblem, Link, State
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Step:
     """What `pic explain` finds at a link, besides the problems that `pic status` has found.
 

@@ -12,9 +12,8 @@ A *held* change waits until a user approves it with its *digest*, a hash of the 
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.core.text import enumerated
 from pic.model import serialise
 from pic.model.notices import Verdict
@@ -47,7 +46,7 @@ _MOVES_LATER = (
 _UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approve the removal"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Loss:
     """What is lost with a resource; false if pic can make it again.
 

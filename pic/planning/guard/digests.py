@@ -12,9 +12,8 @@ It has a digest too, whose approval only ends the warning.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model.notices import digest_of, digest_of_all
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AnyEntry, Register
@@ -23,7 +22,7 @@ from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Digests:
     """The digests of one plan.
 

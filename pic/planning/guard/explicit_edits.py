@@ -6,9 +6,8 @@ it, and nothing else may have caused it. docs/held-changes.md has the table.
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import ALLOW
 from pic.model.ingress import Ingress
@@ -27,7 +26,7 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources.keys import IMPLY_SSO, PASSING, VISIBILITY
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Edit:
     """The annotations of one source, as last deployed and now. `old` is None for a new source."""
 

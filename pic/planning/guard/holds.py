@@ -18,7 +18,6 @@ published if it has no live resource.
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
@@ -39,7 +38,7 @@ from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.next_register import Withheld
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Hold:
     """What a run does with one host.
 

@@ -16,10 +16,9 @@ namespace asks for, the subject is removed as if nobody asked: a held claim chan
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from pic.core.frozen import frozen
 from pic.model import unmanaged
 from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, record_id
@@ -72,7 +71,7 @@ def judge(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
     return guard.report(decision, builder, register)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Findings:
     """The changes that need an approval, before any digest is looked at.
 
@@ -88,7 +87,7 @@ class _Findings:
     deletions: Deletions
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Decision:
     """Which of the changes that need an approval have one, and which are held.
 

@@ -11,11 +11,10 @@ of being deleted.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.core.errors import RefusedError
-from pic.core.frozen import frozen
 from pic.core.remedies import Adopt, Approve, Set
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
@@ -26,7 +25,7 @@ from pic.settings.parse import Settings
 MAX_LISTED = 10
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Refusal:
     """One reason to refuse a run.
 

@@ -9,13 +9,13 @@ that is *held* waits for a user's approval.
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.model.register import AnyEntry, GoneBy, HostEntry, expired
 from pic.planning.ownership.memory import Memory
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Removal:
     """A host or a record that pic would remove now."""
 
@@ -23,7 +23,7 @@ class Removal:
     namespace: str
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Excess:
     """A limit that removals exceed.
 

@@ -9,10 +9,9 @@ Pangolin's list shows the login methods and the addresses of every host, so each
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 
-from pic.core.frozen import frozen
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
@@ -25,7 +24,7 @@ from pic.planning.ownership.memory import USABLE, PlanRequest
 from pic.planning.ownership.next_register import entry_of_live
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DashboardLogin:
     """A live or closed host that has a login from the dashboard.
 

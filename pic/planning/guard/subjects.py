@@ -18,10 +18,10 @@ words, so they must stay.
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import cached_property
 from operator import attrgetter
 
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import LOCKS
 from pic.model.ingress import Ingress
@@ -49,7 +49,7 @@ REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _ADDRESS = attrgetter("ip", "port")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostSubject:
     """A host that the guard judges, with what the register, the target and the plan have of it.
 
@@ -293,7 +293,7 @@ class HostSubject:
         )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordSubject:
     """A DNS record that the guard judges. Its fields are those of `HostSubject`."""
 
@@ -378,7 +378,7 @@ class RecordSubject:
 Subject = HostSubject | RecordSubject
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class GuardedChange:
     """A change of one host or DNS record that may need an approval.
 

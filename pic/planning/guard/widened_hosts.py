@@ -11,10 +11,9 @@ digests stay valid after an upgrade. A *lock* is a password, a PIN or basic auth
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.ingress import UNLISTED, Ingress, Key
@@ -188,7 +187,7 @@ def _explain_second_name(change: GuardedChange, other_host: str) -> str:
     return reason if change.ends_login_or_block else f"{change.reason}. Besides, {reason}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _WidenedHost:
     """Describes the widenings of one host.
 

@@ -6,11 +6,10 @@ it. `pic.planning.hosts.precedence` decides who gets a host that several Ingress
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import NamedTuple
 
-from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.access import NO_ACCESS
@@ -97,7 +96,7 @@ def _base_domain(
     return names.registrable(host), DomainBasis.PUBLIC_SUFFIX
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Claim(HostOrPort):
     """One source that asks for one public host.
 
@@ -144,7 +143,7 @@ class Claim(HostOrPort):
         return self.ingress.namespace in namespaces and not self.by_wildcard
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Claims:
     """What all sources ask for. The other attributes are as in `Desired`.
 
@@ -163,7 +162,7 @@ class Claims:
     named_by: Mapping[str, Sequence[Ingress]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ConflictAdvice:
     """What a namespace that loses a host can do: a sentence without full stop, and its remedy."""
 
@@ -171,7 +170,7 @@ class ConflictAdvice:
     remedy: Remedy | None = None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ClaimedHost(HostOrPort):
     """A public host with the claims of the namespace that gets it, the oldest first.
 
@@ -276,7 +275,7 @@ class ClaimedHost(HostOrPort):
         return replace(self, claims=tuple(claims))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class MergedHost:
     """What the claims on one host amount to.
 

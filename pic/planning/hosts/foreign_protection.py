@@ -1,10 +1,9 @@
 """Keeps a source that relies on another controller's protection from exposing anything new."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.notices import Problem
 from pic.model.plan import LiveResource, Resource
@@ -22,7 +21,7 @@ if TYPE_CHECKING:
     from pic.planning.hosts.proxies.exposure import ProxyExposure
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ForeignProtectionCheck:
     """Checks one host.
 

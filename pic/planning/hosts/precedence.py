@@ -9,10 +9,9 @@ approval can (`MoveOffer`). Behind a Gateway, several namespaces share one objec
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model import unmanaged
 from pic.model.ingress import Ingress, Key
@@ -38,7 +37,7 @@ _MOVE_IN_WORDS = "from {} ({}) to {} ({})"
 _NO_FOLLOW_UP = FollowUp()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class MoveOffer:
     """The move of a host to a namespace that claims it.
 
@@ -171,7 +170,7 @@ def settle(
         yield claimed
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Settler:
     """Settles one host at a time. The other attributes are the arguments of `settle`.
 

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple, assert_never
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.backends import SCHEME_WORDS, UNKNOWN_PORT, Backend, HealthCheck
@@ -72,7 +71,7 @@ class Resolved(NamedTuple):
     foreign: tuple[ForeignAnnotation, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Resolver:
     """Turns the backends of sources into addresses, ports and schemes.
 

@@ -1,10 +1,9 @@
 """Defines what planning asks the target of the hosts."""
 
 from abc import ABC, abstractmethod
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import ClassVar
 
-from pic.core.frozen import frozen
 from pic.model.access import Access
 from pic.model.notices import Problem
 from pic.model.operators import Organization
@@ -14,7 +13,7 @@ from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources.files import Absences
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ResolvedTunnel:
     """A tunnel that exists and may be used.
 
@@ -31,7 +30,7 @@ class ResolvedTunnel:
     doubt: Problem | None = None
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DomainPlacement:
     """A host with its base domain, and the Pangolin organisation that should have that domain.
 
@@ -48,7 +47,7 @@ class DomainPlacement:
     is_live: bool
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Applicant:
     """A namespace that asks for a host, as a public or as a private one."""
 

@@ -10,10 +10,10 @@ has the time `since` at which the stack got the name, and the time `gone` once i
 """
 
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Generic
 
-from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry, moment
 from pic.planning.ownership.memory import Memory
@@ -28,7 +28,7 @@ class Resolution(StrEnum):
     OVER = "This stack keeps it, and the other stack has removed its own copy"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Conflict(Generic[Entry]):
     """A host or a DNS record that this stack and another stack have both created."""
 

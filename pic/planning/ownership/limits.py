@@ -5,10 +5,10 @@ says whether one team owns all namespaces, in which case the defaults are laxer.
 """
 
 import math
+from dataclasses import dataclass
 from datetime import timedelta
 from fnmatch import fnmatchcase
 
-from pic.core.frozen import frozen
 from pic.model.register import (
     AnyEntry,
     HostEntry,
@@ -19,7 +19,7 @@ _RETARGETED_RATIO = 0.3
 _RESERVED = timedelta(hours=24)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Limits:
     """How much a run may change without an approval."""
 

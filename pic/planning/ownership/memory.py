@@ -19,11 +19,10 @@ confirmed.
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import Key
@@ -100,7 +99,7 @@ OWN_KINDS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 USABLE = OWN_KINDS | {OwnerKind.EARLIER}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Ownership:
     """The rule that decides who owns an object.
 
@@ -183,7 +182,7 @@ class Ownership:
 NO_REGISTER = Register()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FollowUp:
     """The changes that the guard would hold if a user approved the move of a host.
 
@@ -198,7 +197,7 @@ class FollowUp:
     digests: tuple[str, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Memory:
     """What pic remembers of its hosts and DNS records, and of those of other stacks.
 
@@ -884,7 +883,7 @@ def _bears_our_id(live: Iterable[LiveResource], ownership: Ownership) -> bool:
     )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PlanRequest:
     """Everything that a plan depends on.
 

@@ -12,10 +12,9 @@ that asks for a host. An entry's `unmanaged` is the protection that others have 
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import field, fields, replace
+from dataclasses import dataclass, field, fields, replace
 from operator import attrgetter
 
-from pic.core.frozen import frozen
 from pic.model import serialise, unmanaged
 from pic.model.access import NO_ACCESS
 from pic.model.names import GATEWAY
@@ -67,7 +66,7 @@ _CONTENT_GETTERS = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Withheld:
     """A host that pic keeps blocked or unpublished while a change of it is held.
 
@@ -86,7 +85,7 @@ class Withheld:
     why: str = "pic cannot keep the old protection"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RegisterBuilder:
     """Builds the register that a run writes, from the old register and the guard's decisions.
 

@@ -10,10 +10,10 @@ it was written for. The entry of a removed name is `gone`. A stack's label is `<
 """
 
 from collections.abc import Collection
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Generic, TypeVar
 
-from pic.core.frozen import frozen
 from pic.model.plan import Snapshot
 from pic.model.register import (
     AnyEntry,
@@ -30,7 +30,7 @@ from pic.settings.parse import Settings
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class OtherStackEntry(Generic[Entry]):
     """An entry in the register of another stack.
 
@@ -55,7 +55,7 @@ class OtherStackEntry(Generic[Entry]):
         return self.rank < (moment(own.since), stack)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class OtherStacks:
     """The registers of the other stacks, by their labels."""
 

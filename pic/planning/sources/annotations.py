@@ -5,14 +5,13 @@ host. Any other unreadable value leaves the hosts of the Ingress as they are. `k
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
 from enum import StrEnum
 from functools import partial
 from typing import TypeVar
 
 from pic.core import lists
-from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
@@ -98,7 +97,7 @@ class Switch(StrEnum):
     UNREADABLE = "unreadable"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class IngressOptions:
     """What the annotations of one Ingress ask for.
 

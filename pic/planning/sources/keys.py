@@ -1,6 +1,7 @@
 """Lists the annotations of pic. docs/annotations.md is generated from the table `KEYS`."""
 
-from pic.core.frozen import frozen
+from dataclasses import dataclass
+
 from pic.model.backends import SCHEME_WORDS, RewriteType
 from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.ports import TCP, UDP
@@ -13,7 +14,7 @@ HOLDS = "existing hosts change only to gain protection, and new hosts are not ex
 REQUIRE_LOGIN = "require-login"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Key:
     """A known annotation, as the documentation shows it.
 

@@ -6,9 +6,8 @@ look-alike gets a notice.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import lru_cache
-
-from pic.core.frozen import frozen
 
 _SEPARATORS = str.maketrans("", "", "-_. ")
 
@@ -36,7 +35,7 @@ def is_one_edit(text: str, other: str) -> bool:
     return swapped or other_rest[1:] in (rest, rest[1:]) or rest[1:] == other_rest
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LookAlike:
     """A key that looks like one of ours.
 

@@ -13,12 +13,11 @@ import hashlib
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from functools import lru_cache
 from urllib.parse import unquote
 
-from pic.core.frozen import frozen
 from pic.model.access import Rewrite
 from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.ingress import IngressPath, PathType
@@ -72,7 +71,7 @@ class UnusablePathError(ValueError):
     """Reports a path that cannot be used; the text says why."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PangolinMatch:
     """How the proxy matches requests; `path`, `match` and `priority` are None for the whole host.
 

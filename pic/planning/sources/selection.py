@@ -5,12 +5,11 @@ cert-manager and canaries of ingress-nginx repeat the host of another Ingress, s
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from functools import cache, partial
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.files import FilesRead
@@ -123,7 +122,7 @@ _TUNNEL = f"{PREFIX}tunnel-name"
 _PORTS = tuple(f"{PREFIX}{name}" for name in annotations.PORTS)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Selected:
     """An Ingress that pic exposes.
 

@@ -4,10 +4,9 @@ It follows Pangolin's own order: switch, block, rules, and then any one login me
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
@@ -25,7 +24,7 @@ FOREIGN = " (not set by pic)"
 _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class AccessMethods:
     """Says who gets into a live host, and by which login method.
 

@@ -6,11 +6,10 @@ The page shows texts that anyone who can write an Ingress chooses. Every text is
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from enum import StrEnum
 
-from pic.core.frozen import frozen
 from pic.core.remedies import offered
 from pic.core.text import visible
 from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
@@ -74,7 +73,7 @@ _CHANGES = ("held", "removed", "moved", "changed", "new", "")
 ASIDE = frozenset({HostState.IGNORED, HostState.GONE})
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Concern:
     """A reason why a host needs attention.
 
@@ -86,7 +85,7 @@ class Concern:
     digest: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostRow:
     """One host of the page; an empty text stands for nothing.
 
@@ -139,7 +138,7 @@ class HostRow:
         return self.readiness
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ExposureReport:
     """What a page shows.
 
@@ -276,7 +275,7 @@ def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern
         )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Attention:
     """A host at the top of the page.
 

@@ -1,8 +1,8 @@
 """Lays a report out as sections of blocks: one block for each host, DNS record or notice."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
 from pic.core.text import visible
 
@@ -14,7 +14,7 @@ _GAP = "   "
 _DETAIL = "      "
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Block:
     """A line in columns, and the lines below it.
 

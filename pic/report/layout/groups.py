@@ -1,8 +1,8 @@
 """Groups many notices by reason, so that a report of them fits a screen."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.model.notices import Held, Level, Notice, Reason
 from pic.model.serialise import Json
 
@@ -13,7 +13,7 @@ FIRST = 3
 _ALIKE = 0.7
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Group:
     """The notices of one level and one reason, in their order."""
 

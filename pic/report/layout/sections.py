@@ -1,9 +1,9 @@
 """Defines a table as every form of a report takes it."""
 
-from pic.core.frozen import frozen
+from dataclasses import dataclass
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Column:
     """A column of a table.
 
@@ -19,7 +19,7 @@ class Column:
 Row = tuple[str | None, ...]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Section:
     """A table with a title; a cell that is `None` stands for an absent value.
 

@@ -1,9 +1,8 @@
 """Makes one block for each host and DNS record that changes, the riskiest first."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
-from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Update
@@ -16,7 +15,7 @@ DNS = "DNS"
 _LOSSES = {"login": "No longer requires a login.", "block": "No longer blocks access."}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ChangeBlocks:
     """The blocks of some changes.
 

@@ -1,8 +1,8 @@
 """Arranges the blocks of a review as the lists of a comment or a page, as at a terminal."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.model.notices import Level, Notice
 from pic.planning.classification import Action, newly_public
 from pic.report.layout import groups
@@ -18,7 +18,7 @@ _STILL_SERVED = Block(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class BlockList:
     """Blocks below a title.
 

@@ -1,14 +1,14 @@
 """Lists the digests that the notices of a plan offer, apart from those of held changes. No I/O."""
 
 from collections.abc import Iterable
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason
 from pic.report.layout import groups
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Offer:
     """A change that a user may approve.
 

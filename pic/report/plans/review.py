@@ -6,11 +6,10 @@ The docstring of `as_json` describes the JSON report, which is a public format.
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
@@ -41,7 +40,7 @@ VERSION = 1
 _PARTIAL = frozenset({Reason.NOT_RENDERED, Reason.FILE_SKIPPED, Reason.FILES_EXCLUDED})
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Review:
     """Everything that a report shows.
 
@@ -171,7 +170,7 @@ class Review:
         return f"PIC_ACKNOWLEDGE={self.changes.digest}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StackRef:
     """Names a stack of a project."""
 

@@ -2,10 +2,9 @@
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
@@ -40,7 +39,7 @@ _STILL_SERVED = Block(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class View:
     """How much a reader wants to see.
 

@@ -1,10 +1,9 @@
 """Plans the files of the base and of the branch, and builds the review of the difference."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Approve, Remedy
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice, Reason
@@ -51,7 +50,7 @@ class WithoutDigests(wording.Renderer):
         return super().step(remedy)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Compared:
     """The result of comparing the files of the base and of the branch.
 

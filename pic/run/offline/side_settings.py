@@ -2,13 +2,12 @@
 
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum
 from pathlib import Path
 
 from pic.core import wording
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
 from pic.run import stack_config
@@ -33,7 +32,7 @@ _BEYOND_FILES = frozenset(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Choice:
     """The flags that say where the settings come from. An empty text means that none is given.
 
@@ -57,7 +56,7 @@ class Choice:
     base_releases: Callable[[], Sequence[Raw]] = tuple
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class SideSettings:
     """The settings of the two sides of a review: the base commit and the branch.
 

@@ -2,8 +2,8 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.model import serialise
 from pic.model.notices import NO_STOP, Notice, Reason, Stop
@@ -14,7 +14,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.run.run_context import RunContext
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostUnderCheck:
     """A live host of the stack, with what the register and the plan say about it.
 

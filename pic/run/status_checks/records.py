@@ -1,10 +1,9 @@
 """Compares the DNS records that Pi-hole has with the planned ones."""
 
 from collections import defaultdict
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.model.plan import Family, Record
 from pic.model.problems import ReadyState
@@ -15,7 +14,7 @@ UNKNOWN = "unknown"
 STATES = (ReadyState.ERROR.value, ReadyState.PENDING.value, UNKNOWN, ReadyState.READY.value)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordRow:
     """One DNS record that is planned, or ours in Pi-hole.
 

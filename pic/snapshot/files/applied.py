@@ -2,10 +2,9 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core.errors import ManifestError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.files import Change, EntryRole, FilesRead, Misspelt, SkippedFile, Unrendered
 from pic.model.notices import Ref
@@ -21,7 +20,7 @@ from pic.snapshot.files.unfilled import variable_of
 _CREATED = "2000-01-01T00:00:00Z"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Applied:
     """The objects without and with a branch.
 

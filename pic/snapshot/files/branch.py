@@ -7,13 +7,12 @@ that the branch deletes are missing.
 import os
 import sys
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Ref
@@ -48,7 +47,7 @@ NO_SKIPPING = (
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Branch:
     """The manifest files of a branch, as paths of files and folders.
 
@@ -75,7 +74,7 @@ class Branch:
         return bool(self.base or self.removed)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Proposal:
     """The cluster with and without a branch.
 
@@ -292,7 +291,7 @@ def _refuse_nameless_release(new: RawSnapshot, live: RawSnapshot) -> None:
                 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Unfilled:
     """An object of the files with a variable that has no value."""
 

@@ -4,10 +4,10 @@ import os
 import re
 import shlex
 import subprocess
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 
 _SUBMODULE_MODE = "160000"
 _ORIGIN = "origin"
@@ -16,7 +16,7 @@ _IN_PIPELINE = "or check out with fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on Gi
 _DEEPEN = f"This clone is shallow. Run git fetch --unshallow, {_IN_PIPELINE}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Repository:
     """A checkout, by the absolute path of its top folder."""
 

@@ -20,7 +20,6 @@ from pathlib import Path, PurePath
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError
-from pic.core.frozen import frozen
 from pic.model.files import SkippedFile
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 
@@ -128,7 +127,7 @@ class FileFilter:
             self.kustomizations.remove(folder)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class SizeLimits:
     """The most that pic reads, in bytes.
 
@@ -148,7 +147,7 @@ LIMITS = SizeLimits()
 Renderer = Callable[[str, int], tuple[str, bytes]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Source:
     """Something to read.
 
@@ -202,7 +201,7 @@ def contents(
         yield source.where, content
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Reading:
     """What all paths of a flag have in common: the arguments of `contents`, for one file."""
 

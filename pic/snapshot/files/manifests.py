@@ -9,12 +9,11 @@ import json
 import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path, PurePath
 from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.core.json_values import text as as_text
 from pic.model.files import (
@@ -70,7 +69,7 @@ _OF_ORIGIN = (
 _NAMESPACED = (*_SECRETS, "HelmRelease", "ConfigMap", "Deployment", "DaemonSet", "StatefulSet")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FileOptions:
     """How to read manifest files.
 
@@ -131,7 +130,7 @@ class FileOptions:
         )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Document:
     """One Kubernetes object in a file.
 
@@ -146,7 +145,7 @@ class Document:
     is_guessed: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Manifests:
     """The objects in files.
 
@@ -233,7 +232,7 @@ def read(
     )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _File:
     """A file that was read. With an `error`, it has no objects.
 

@@ -8,10 +8,10 @@ import hashlib
 import posixpath
 import re
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
 from itertools import takewhile
 from typing import NamedTuple
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.snapshot.files import embedded
@@ -53,7 +53,7 @@ class Mark(NamedTuple):
 _Marks = tuple[tuple[Mark, ...], ...]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProducerKind:
     """What pic knows about one kind.
 

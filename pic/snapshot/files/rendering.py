@@ -13,13 +13,13 @@ import shutil
 import subprocess
 import threading
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
 from pic.core import process_group
 from pic.core.errors import ManifestError
-from pic.core.frozen import frozen
 from pic.core.text import blanked
 from pic.settings.kinds import KINDS
 from pic.snapshot.files.bounded_reading import MIB
@@ -61,7 +61,7 @@ _COMMANDS: dict[Tool, Sequence[Sequence[str]]] = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Rendering:
     """A way to render folders.
 

@@ -8,11 +8,10 @@ import io
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from pic.core.errors import ManifestError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.settings import chart_values, stack_file
 from pic.settings.other_sources import PROJECT
@@ -28,7 +27,7 @@ _NAMES_PIC = re.compile(rf"\b{PROJECT}\b".encode())
 _TELLING = frozenset({"pangolin", "pangolinApi", "stackFile"})
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Release:
     """An installation of some chart.
 

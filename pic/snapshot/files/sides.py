@@ -9,11 +9,10 @@ import shutil
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import field
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
 from pic.snapshot.files import git
 from pic.snapshot.files.git import Repository
 from pic.snapshot.files.manifest_files import EXTENSIONS, STDIN
@@ -21,7 +20,7 @@ from pic.snapshot.files.manifest_files import EXTENSIONS, STDIN
 _SHORT_COMMIT = 10
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Sides:
     """The paths of both sides that exist.
 

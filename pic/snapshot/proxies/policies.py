@@ -2,10 +2,9 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, text
 from pic.model.ingress import Gateway, Ingress, Requirement
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind
@@ -31,7 +30,7 @@ _ISTIO_ROOT = "istio-system"
 _POD_LABELS = (parse.GATEWAY_LABEL, "istio.io/gateway-name")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PolicyTarget:
     """What a policy names: one object, or those with some labels.
 

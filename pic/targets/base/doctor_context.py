@@ -7,6 +7,7 @@ import os
 import shutil
 import subprocess
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
@@ -14,12 +15,11 @@ from pic.backend.command import CommandResult
 from pic.cluster.listing import Transport
 from pic.core import process_group
 from pic.core.errors import EngineError, FailureClass, TargetError
-from pic.core.frozen import frozen
 from pic.core.resolver import Resolver
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DoctorContext:
     """A project on this host.
 

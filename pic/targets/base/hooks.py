@@ -1,10 +1,9 @@
 """Defines the hooks of a target as values: their checks and their Event texts."""
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
-from pic.core.frozen import frozen
 from pic.model.ingress import Owner
 from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.planning.ownership.memory import Ownership
@@ -18,7 +17,7 @@ Owners = Mapping[str, Sequence[Owner]]
 Messages = Iterable[tuple[Owner, str]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HookContext:
     """What the hooks need to know of a run.
 
@@ -42,7 +41,7 @@ class HookContext:
     replaced: Mapping[tuple[str, str], LiveResource] = field(default_factory=dict)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class EngineStep:
     """A step of the engine, as a hook sees it.
 
@@ -71,7 +70,7 @@ Describe = Callable[[EngineStep], Messages]
 Check = Callable[[EngineStep, InThread], Awaitable[None]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class TargetHooks:
     """What the hooks of the resources of a target do.
 

@@ -8,11 +8,10 @@ resources as values, because only `pic/engine` may import Pulumi.
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
 from pic.backend.state import StackState, StateResource
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.published import HostReading, PublicResource, Published, Question
@@ -40,7 +39,7 @@ if TYPE_CHECKING:
 AT_ONCE = 64
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ReadTimeouts:
     """How long a run waits when it reads a target, in seconds.
 
@@ -55,7 +54,7 @@ class ReadTimeouts:
     answer: float
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class DetailRequest:
     """What a target needs to read details of single hosts, which its list does not show.
 
@@ -89,7 +88,7 @@ class HostReader(Protocol):
         """Return the answers, or raise a `TargetError`. A resource that is gone has none."""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class StatusRequest:
     """What a report on the live hosts is made of.
 
@@ -106,7 +105,7 @@ class StatusRequest:
     closed_ports: frozenset[tuple[str, str]] = frozenset()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Provider:
     """The Pulumi provider that manages the resources of a target.
 
@@ -121,7 +120,7 @@ class Provider:
     inputs: Mapping[str, Any]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Declaration:
     """One resource as the engine gets it.
 
@@ -147,7 +146,7 @@ class Declaration:
     ignored: tuple[str, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Declarations:
     """Everything that a target declares in one run.
 

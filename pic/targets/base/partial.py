@@ -1,11 +1,12 @@
 """Tells the engine of a resource that exists, but is not yet as asked."""
 
+from dataclasses import dataclass
+
 from pulumi.provider.experimental.property_value import PropertyValue
 from pulumi.runtime.proto import provider_pb2, status_pb2
 
 from pic.core import envelope
 from pic.core.errors import PicError
-from pic.core.frozen import frozen
 from pic.targets.base.values import Values
 
 # The key under which gRPC sends details of an error.
@@ -13,7 +14,7 @@ _DETAILS = "grpc-status-details-bin"
 _UNKNOWN = 2  # the code of gRPC, the same as that of the error itself
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Partial:
     """What a create or an update has left.
 

@@ -1,9 +1,9 @@
 """Defines how `pic init` asks the user, and what a target tells it."""
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.settings.parse import TargetName, value_problems
 
 # Asks the user a question; the answer is empty without a terminal.
@@ -38,7 +38,7 @@ def setting(ask: Ask, question: str, key: str, *, needed: str = "") -> str:
     )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Rerun:
     """A line that ends with `pic init`. It is worded last, since the command may carry answers.
 
@@ -57,7 +57,7 @@ class Rerun:
 Line = str | Rerun
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class SetupResult:
     """What `pic init` has found out about a target.
 

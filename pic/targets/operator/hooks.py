@@ -1,12 +1,12 @@
 """Checks a PangolinResource before the engine writes or deletes it, and words its Events."""
 
 import asyncio
+from dataclasses import dataclass
 from functools import partial
 
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
 from pic.core import envelope, wording
 from pic.core.errors import PicError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, text
 from pic.model.ingress import Owner
 from pic.model.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
@@ -31,7 +31,7 @@ PAUSE_SECONDS = 0.5
 _BLOCK = {"spec": {"httpConfig": {"blockAccess": True}}}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Unpublisher:
     """Blocks one host in Pangolin before its object is deleted, for `pic:unpublish: block`.
 

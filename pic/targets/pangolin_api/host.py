@@ -1,9 +1,8 @@
 """Defines a resource in Pangolin itself as a live host. No I/O."""
 
 from collections.abc import Iterator
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
-from pic.core.frozen import frozen
 from pic.model import field_paths
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
@@ -13,7 +12,7 @@ from pic.model.policy import SWITCHES, AccessPolicy, Part
 from pic.targets.pangolin_api import spec_changes
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PangolinHost(LiveResource):
     """A resource in Pangolin. It has no labels and no owners, so `live` gives it the register's.
 

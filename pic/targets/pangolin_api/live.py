@@ -8,9 +8,8 @@ those of a resource that it has not read on its own.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_HEADERS
 from pic.model.ingress import Ingress, Owner
@@ -37,7 +36,7 @@ MARK = "pic-"
 UNLISTED = ResourceId.of_private(2**31)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Markers:
     """How the niceIds begin of the resources that pic made.
 
@@ -191,7 +190,7 @@ def of_row(
     )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class _Conversion:
     """Makes live resources of the rows of one organisation."""
 

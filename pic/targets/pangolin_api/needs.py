@@ -6,9 +6,8 @@ which a stack remembers its hosts. A lock is a password, a PIN or basic authenti
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS, NAMES
 from pic.model.pass_through import SSO_PROVIDER
@@ -38,7 +37,7 @@ _ANNOTATIONS = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Needs:
     """What a run has to know beyond the public resources.
 

@@ -10,7 +10,7 @@ import random
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from urllib.parse import urlencode
 
@@ -27,7 +27,6 @@ from pic.cluster.listing import (
 )
 from pic.core import logs
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.logs import Log
 from pic.settings.kinds import CONFIG_MAP, RESOURCE
@@ -69,7 +68,7 @@ class ProblemLog:
                 self._log(logs.INFO, "following the cluster again")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class FollowerTimes:
     """How long a follower waits, in seconds.
 

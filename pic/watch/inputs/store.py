@@ -8,11 +8,10 @@ import json
 import math
 import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import overload
 
 from pic.cluster.listing import Listing
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, text
 from pic.snapshot import projection
 
@@ -37,7 +36,7 @@ def object_key(raw: Raw) -> str:
     return f"{text(metadata.get('namespace'))}/{text(metadata.get('name'))}"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class UnpackedObjects(Sequence[Raw]):
     """Unpacks objects one at a time, while a caller iterates over them."""
 
@@ -58,7 +57,7 @@ class UnpackedObjects(Sequence[Raw]):
         return mapping(json.loads(self.packed[index]), "object")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Updates:
     """What has changed in the store since the last call of `ObjectStore.take_updates`.
 

@@ -1,9 +1,8 @@
 """Keeps the little that alarms, metrics and the log need of a plan and its hosts. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
-from pic.core.frozen import frozen
 from pic.model.ingress import Owner
 from pic.model.knowledge import Basis
 from pic.model.plan import LiveResource
@@ -15,7 +14,7 @@ from pic.run import plan_log, plan_steps, published_status
 from pic.run.run_context import RunContext
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProtectionFault:
     """A protection that a host should have, and that is not in force or cannot be verified.
 
@@ -30,7 +29,7 @@ class ProtectionFault:
     remembered: frozenset[Part] = frozenset()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class AuditProgress:
     """How far the watcher has come with reading each host on its own.
 
@@ -43,7 +42,7 @@ class AuditProgress:
     unread: int
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Findings:
     """What one plan has shown of the live hosts.
 

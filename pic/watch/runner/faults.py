@@ -5,9 +5,9 @@ A held change, an invalid object of one tenant, and a refusal that a user can ap
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from pic.core.errors import EngineError, FailedError, FailureClass, RefusedError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, maps, text
 
 # Stands in place of a target for a fault of the settings, the state or the engine.
@@ -15,7 +15,7 @@ RUN = "run"
 _UNREACHABLE = "the last run could not reach a system that it needs; see its log"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Fault:
     """Why a check of readiness fails.
 

@@ -5,11 +5,10 @@ one that only a user can fix.
 """
 
 import json
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.core import logs
 from pic.core.errors import FailedError, RefusedError, SettingsError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
 from pic.run.plan_log import LogLine
 
@@ -17,7 +16,7 @@ RATE_LIMITED = "rateLimited"
 INVALID = "invalid"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RunReport:
     """How a run ended.
 

@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from pic.core import logs
-from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.model.resource_id import ResourceId
 from pic.run import watched_run
@@ -18,7 +17,7 @@ from pic.watch.runner.run_report import RunReport
 REPORT_FILE = "report.json"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RunLimits:
     """How long a run may take, in seconds.
 

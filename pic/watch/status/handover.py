@@ -8,10 +8,9 @@ import pickle
 import tempfile
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import IO, cast
 
-from pic.core.frozen import frozen
 from pic.model.published import HostReading, Published
 from pic.model.resource_id import ResourceId
 
@@ -19,7 +18,7 @@ from pic.model.resource_id import ResourceId
 HANDOVER_VARIABLE = "PIC_HANDOVER"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Handover:
     """What the publishing process need not read.
 

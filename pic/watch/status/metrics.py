@@ -14,8 +14,6 @@ from prometheus_client.core import (
 )
 from prometheus_client.registry import Collector
 
-from pic.core.frozen import frozen
-
 # In seconds. A run takes from half a second to some minutes (docs/performance.md).
 BUCKETS = (0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0)
 _BY_EXIT_CODE = {2: "settings", 3: "refused", 4: "locked", 5: "unreachable", 6: "failed"}
@@ -24,7 +22,7 @@ _BY_EXIT_CODE = {2: "settings", 3: "refused", 4: "locked", 5: "unreachable", 6: 
 OUTCOMES = ("changed", "unchanged", *_BY_EXIT_CODE.values(), "error")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Histogram:
     """Durations in seconds, counted by `BUCKETS`; the last count is of the longer ones."""
 
@@ -43,7 +41,7 @@ class Histogram:
         return list(zip([*map(str, BUCKETS), "+Inf"], accumulate(self.counts), strict=True))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HostValues:
     """What the watcher has found out about its live hosts.
 

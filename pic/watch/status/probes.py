@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 
-from pic.core.frozen import frozen
 from pic.model.notices import Level, Notice
 from pic.model.plan import Plan
 from pic.settings.targets import CAPABILITIES
@@ -14,7 +13,7 @@ from pic.watch.runner.faults import RUN, Fault
 LONGEST_BACKOFF = 300.0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class MaxAges:
     """How old the last sign of life may be, in seconds.
 
@@ -40,7 +39,7 @@ class MaxAges:
 DEFAULT_MAX_AGES = MaxAges()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProbeLine:
     """One line of an answer."""
 

@@ -1,6 +1,6 @@
 """An example of each thing that a policy says about itself."""
 
-from dataclasses import replace
+from dataclasses import FrozenInstanceError, replace
 
 import pytest
 
@@ -179,3 +179,8 @@ def test_which_lists_have_only_denials():
 )
 def test_only_a_denial_of_every_path_can_be_evaded(lines, others, is_evadable):
     assert policy.is_evadable(AccessPolicy(rules=rules(*lines), **others)) == is_evadable
+
+
+def test_the_policy_that_all_public_hosts_share_cannot_be_changed():
+    with pytest.raises(FrozenInstanceError):
+        OPEN.sso = True

@@ -1,11 +1,11 @@
 """Tests the declarations of the settings. docs/settings.md shows all of them."""
 
 from collections.abc import Mapping
+from dataclasses import dataclass
 
 import pytest
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.settings import readers
 from pic.settings.field import Field, Values, fields_of, setting
 from pic.settings.fields import FIELDS
@@ -15,7 +15,7 @@ NUMBER = Values(readers.whole_number, "a number")
 MAP = Values(readers.map_of(readers.plain_text, readers.plain_text), "a map")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Declared:
     max_quiet_ms: int = setting(7, NUMBER, "Waits.", environment=("QUIET",), not_in_component="no")
     names: Mapping[str, str] = setting({}, MAP, "Names.")

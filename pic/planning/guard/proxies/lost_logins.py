@@ -10,9 +10,8 @@ from any address who has no credentials.
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model.notices import Verdict, digest_of
 from pic.model.policy import AccessPolicy
 from pic.model.register import ProxyEntry
@@ -29,7 +28,7 @@ _NO_MARK = "-"
 _MOST_MARKS = 100
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProxyLogins:
     """The logins and other filters at a host's proxy, compared with what the register remembers.
 

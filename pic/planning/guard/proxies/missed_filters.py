@@ -10,9 +10,8 @@ address who has no credentials.
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import FilterKind
 from pic.model.register import PassedFilter, ProxyEntry
@@ -33,7 +32,7 @@ _MOST_MARKS = 20
 FilterId = tuple[str, str]  # the name and the kind, since one policy may have several kinds
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class MissedFilter:
     """A filter that has left routes which strangers can reach.
 

@@ -9,8 +9,8 @@ mostly a hash. A *digest* is the hash with which a user approves a change that p
 
 from collections.abc import Collection, Iterable, Sequence
 from collections.abc import Set as AbstractSet
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.model.notices import Verdict
 from pic.model.policy import OPEN
 from pic.planning.guard.subjects import GuardedChange, HostSubject
@@ -21,7 +21,7 @@ from pic.planning.hosts.proxies.virtual_hosts import LASTING, RouteFilter, Virtu
 _MOST_TOKENS = 100
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ExposedItem:
     """A route or a filter that visitors of a host reach only after an approval.
 
@@ -72,7 +72,7 @@ def still_approved(
     return needed | lasting
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Unapproved:
     """The routes and filters that a host exposes without an approval.
 

@@ -1,10 +1,10 @@
 """Finds the proxy, if any, that is the backend of a host."""
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 from functools import cache
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Owner, ParentRef, services_at
 from pic.model.notices import Ref
@@ -17,7 +17,7 @@ from pic.settings.fields import GatewayEntry, GatewayTarget
 from pic.settings.parse import Settings
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Proxy:
     """An ingress controller or Gateway, as reached at one port of its Service.
 

@@ -4,10 +4,9 @@ The proxy applies the rules of the source itself. It finds them by the Host head
 """
 
 from collections.abc import Collection, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model.backends import HealthCheck
 from pic.model.ingress import IngressPath, PathType, Rule, ServiceBackend
 from pic.model.notices import Problem, Reason
@@ -28,7 +27,7 @@ RESERVED = frozenset(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProxyService:
     """The Service of a proxy, as the backend to which Pangolin sends the requests for a host.
 

@@ -1,8 +1,7 @@
 """Tells which program, such as Traefik or nginx, serves an IngressClass or a GatewayClass."""
 
-from dataclasses import field
+from dataclasses import dataclass, field
 
-from pic.core.frozen import frozen
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import foreign_annotations, peers
@@ -32,7 +31,7 @@ _BY_CONTROLLER = {
 TABLES = tuple(it for it in foreign_annotations.CONTROLLERS if it not in peers.PEERS)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Software:
     """The program that serves an IngressClass or a GatewayClass.
 

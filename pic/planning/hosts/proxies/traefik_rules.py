@@ -6,10 +6,10 @@ Where pic cannot tell whether a rule fits a request, it assumes that the rule do
 import re
 from collections import deque
 from collections.abc import Iterator
+from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from pic.core.frozen import frozen
 from pic.model.proxies import ADDRESS_HEADER, MatchKind, PathMatch
 
 _AND = "&&"
@@ -41,7 +41,7 @@ _MAX_DEPTH = 30
 _EVERY_PATH = (PathMatch(MatchKind.PREFIX, "/"),)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Term:
     """A matcher with its arguments, or an operator with its operands."""
 

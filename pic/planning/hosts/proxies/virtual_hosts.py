@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
-from pic.core.frozen import frozen
 from pic.model.names import INGRESS
 from pic.model.notices import Reason, Ref, Stop, digest_of
 from pic.model.plan import LiveResource, Resource, Snapshot
@@ -82,7 +81,7 @@ def approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
     return {LASTING + digest_of(*place, *content) for place in places}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RouteFilter:
     """A filter, such as a login or an address list, in front of one route.
 
@@ -139,7 +138,7 @@ class RouteFilter:
         return f"{words}. {self.doubt}" if self.doubt else words
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class VirtualHost:
     """All routes and filters that a proxy has for one public host.
 

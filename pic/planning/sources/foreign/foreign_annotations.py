@@ -6,12 +6,11 @@ where it plainly asks for nothing.
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model.access import DENY
 from pic.model.ingress import Ingress, Service, ServicePort
 from pic.model.names import SERVICE
@@ -117,7 +116,7 @@ _BY_DEFAULT = "that controller gives each host a login unless {} is {}"
 _INTERNAL = "its load balancer is off the internet unless {} says otherwise"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ForeignAnnotation:
     """An annotation of another controller on a source.
 

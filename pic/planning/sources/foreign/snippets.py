@@ -6,9 +6,8 @@ Only the directives and variables that are listed here are harmless. All others 
 import re
 import shlex
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
-
-from pic.core.frozen import frozen
 
 
 class SnippetCheck(StrEnum):
@@ -29,7 +28,7 @@ class SnippetCheck(StrEnum):
     ADDRESS = "address"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Summary:
     """What a piece of configuration does.
 

@@ -6,11 +6,10 @@ under its own controller. A name that ends in `*` stands for every name that beg
 
 import re
 from collections.abc import Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model.names import INGRESS
 
 _SSO = 'set `pangolin.ingress.k8s.io/sso: "true"` to require a login'
@@ -98,7 +97,7 @@ _HARMLESS = frozenset(
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Remedy:
     """What becomes of the annotations of a topic under pic.
 
@@ -234,7 +233,7 @@ REMEDIES: Mapping[Topic, Remedy] = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class AnnotationRow:
     """One annotation in the table of a controller.
 
@@ -277,7 +276,7 @@ class AnnotationRow:
         return self.here.replace("`", "")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Controller:
     """A controller with its annotations.
 

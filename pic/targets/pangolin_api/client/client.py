@@ -27,7 +27,6 @@ from dataclasses import dataclass, field
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
@@ -51,7 +50,7 @@ from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.updating import ATTEMPTS, ResourceUpdate, backoff
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ApiServer:
     """Where the Integration API is.
 

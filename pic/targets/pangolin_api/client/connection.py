@@ -10,13 +10,12 @@ import json
 import ssl
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import field
+from dataclasses import dataclass, field
 from threading import Lock, Semaphore
 from urllib.parse import urlencode, urlsplit
 
 from pic.core import credentials, http, wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.core.remedies import Set
 from pic.targets.pangolin_api.client.errors import GivenUpError, invalid
@@ -76,7 +75,7 @@ class Patience:
             self._failures.clear()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PangolinTimeouts(http.Timeouts):
     """How long to wait for Pangolin.
 
@@ -88,7 +87,7 @@ class PangolinTimeouts(http.Timeouts):
     health: float = 30.0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Answer:
     """An answer of any status.
 
@@ -143,7 +142,7 @@ def normalise(url: str) -> str:
     return url.rstrip("/").removesuffix(_PREFIX).rstrip("/")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Connection:
     """Sends requests to one Integration API.
 

@@ -6,8 +6,8 @@ is, but the dashboard lets an organisation's key list its providers only on the 
 """
 
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.targets.pangolin_api.client.errors import (
     NoRouteError,
@@ -18,7 +18,7 @@ from pic.targets.pangolin_api.client.errors import (
 from pic.targets.pangolin_api.client.reading import Reader
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Providers:
     """The providers that an annotation can name, as `Published` has them.
 

@@ -5,8 +5,8 @@ killed. Pulumi's state carries the lag from the first run to the second. No I/O.
 """
 
 import math
+from dataclasses import dataclass
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer
 from pic.model import policy
 from pic.model.widening import widenings
@@ -22,7 +22,7 @@ ACCESS_SETTLES = "accessSettles"
 ROUTES_SETTLE = "routesSettle"
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Lag:
     """The seconds until the proxy has the access, and until it has the routes."""
 

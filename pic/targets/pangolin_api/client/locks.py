@@ -7,9 +7,9 @@ A lock is a password, a PIN or basic authentication. Its stamp names the version
 its value comes from.
 """
 
+from dataclasses import dataclass
 from typing import NamedTuple
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.targets.pangolin_api.client.model import Live, LockValue, Wanted
 
@@ -29,7 +29,7 @@ ROUTES = {
 }
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LockChange:
     """The locks of a resource, by their names. One that gets another value goes and comes.
 

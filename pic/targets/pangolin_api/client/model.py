@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from pic.core.errors import PangolinError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
 from pic.model.backends import Backend
@@ -53,7 +52,7 @@ class PangolinRule:
         return AccessRule(_WORDS.get(self.action, self.action), self.match.lower(), self.value)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LockValue:
     """The value of a lock.
 
@@ -65,7 +64,7 @@ class LockValue:
     user: str = field(default="", repr=False)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Wanted(HostOrPort):
     """A resource as it should be. What is None stays as it is in Pangolin.
 
@@ -125,7 +124,7 @@ class Wanted(HostOrPort):
         return declared(access, sso=self.sso, blocked=self.block, enabled=self.enabled)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LiveTarget:
     """A target in Pangolin; `fields` are all that it has."""
 
@@ -133,7 +132,7 @@ class LiveTarget:
     fields: Raw
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Live(HostOrPort):
     """A resource in Pangolin, read deeply.
 

@@ -7,10 +7,10 @@ because a Pangolin refuses a whole body for one field that it does not know.
 """
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 
 from pic.core import wording
 from pic.core.errors import PangolinError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.snapshot.loose import part
 from pic.targets.pangolin_api.client.errors import invalid
@@ -19,7 +19,7 @@ OLDEST = "1.17"
 WORDS = ("public-resource", "resource")  # the newest first
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Dialect:
     """What this Pangolin can do. A caller may keep it, because only an update changes it.
 

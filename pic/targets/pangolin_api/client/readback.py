@@ -9,9 +9,9 @@ shared policy is a set of access settings in Pangolin that several resources use
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
 from pic.core import wording
-from pic.core.frozen import frozen
 from pic.model.access import LOCKS, Asked
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -36,7 +36,7 @@ _OLD_GRANTS = (
 )
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Mismatch:
     """One difference.
 

@@ -11,14 +11,13 @@ field in the answer, and `make` parses one row.
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TypeVar
 from urllib.parse import quote
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model.access import Asked
 from pic.model.ports import Port
@@ -93,7 +92,7 @@ def _by_offset(_pages: int, rows: int) -> Mapping[str, str]:
     return {"limit": str(PAGE), "offset": str(rows)}
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Reader:
     """Reads one organisation.
 
@@ -420,7 +419,7 @@ class Reader:
         return self._parse_rows(self.get(path, action), name, path, make)[0]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ResourceReader(Reader):
     """Reads one resource by as few requests as it can, and sends none twice.
 

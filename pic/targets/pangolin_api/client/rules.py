@@ -13,9 +13,8 @@ open is to admit more visitors, and to close is to admit fewer. Targets are the 
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import PangolinRule
 
@@ -28,7 +27,7 @@ LiveRule = tuple[int, PangolinRule]  # the id of a rule, and the rule
 Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, with the live ones
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RuleBatch:
     """What happens to rules at one time: some come first, and then some go."""
 
@@ -36,7 +35,7 @@ class RuleBatch:
     old: tuple[int, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LoginPhases:
     """Whether a visitor has to log in if no rule matches the request.
 

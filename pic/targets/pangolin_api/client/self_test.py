@@ -13,12 +13,11 @@ basic authentication. A state is a set of fields of `Wanted`, such as `{"block":
 import secrets
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.frozen import frozen
 from pic.model import access
 from pic.model.backends import Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues
@@ -84,7 +83,7 @@ _OFF_AND_ON: tuple[Fields, ...] = ({"enabled": False}, {"enabled": True})
 _BLOCK_AND_LIFT: tuple[Fields, ...] = ({"block": True}, {"block": False})
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Result:
     """What became of one feature.
 

@@ -16,11 +16,10 @@ fields this Pangolin has.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from ipaddress import IPv6Address
 from typing import TypeVar
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import header_rows
 from pic.model.backends import Backend
@@ -45,7 +44,7 @@ _NONE: frozenset[str] = frozenset()
 Member = TypeVar("Member", int, str)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class WriteStep:
     """One request.
 
@@ -62,7 +61,7 @@ class WriteStep:
     lock: str = ""
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Steps:
     """All requests of an update, in this order.
 

@@ -8,9 +8,8 @@ to a target's health check, which newt, the tunnel client, runs.
 """
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, text
 from pic.model import backends
 from pic.model.backends import CHECK_UNKNOWN, Backend, HealthCheck
@@ -23,7 +22,7 @@ NOWHERE = "closed.invalid"  # no DNS has this name
 _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class TargetChanges:
     """What has to be done, in this order.
 

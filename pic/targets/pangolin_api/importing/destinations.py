@@ -5,9 +5,8 @@ tunnel. An address can mean a Service only at a site that resolves the cluster's
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.backends import Backend
 from pic.model.ingress import Key
@@ -23,7 +22,7 @@ from pic.settings.parse import Settings
 from pic.targets.pangolin_api import sites
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Destination:
     """Where the requests for one resource go.
 

@@ -1,10 +1,9 @@
 """Reads every resource of an organisation, with all that decides who gets in. It only sends GET."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import TypeVar
 
-from pic.core.frozen import frozen
 from pic.model.access import Access
 from pic.model.pass_through import OPTIONS, OptionValues
 from pic.model.plan import LiveResource, Snapshot
@@ -26,7 +25,7 @@ BATCH = 100
 _ALL_OPTIONS = Access(pass_through=OptionValues(dict.fromkeys(OPTIONS, "")))
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Organisation:
     """All that an organisation has.
 

@@ -12,10 +12,10 @@ cluster keeps its address, through a new Service of the type ExternalName.
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from pic.core import lists, wording
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model import names
 from pic.model.backends import Backend
@@ -61,7 +61,7 @@ class Edit(NamedTuple):
     hosts: Sequence[str] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ProposedMove:
     """What pic needs in order to take over one resource.
 

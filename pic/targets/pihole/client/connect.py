@@ -4,11 +4,10 @@ import contextlib
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.core import credentials, wording
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.settings.parse import PiholeApi, Settings
 from pic.targets.pihole.client import answers, hosts_lines
@@ -25,7 +24,7 @@ TOKEN = credentials.PIHOLE_TOKEN
 Environment = Mapping[str, str]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class SessionTimeouts:
     """How long to wait for other runs and for answers.
 
@@ -149,7 +148,7 @@ def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
     return True
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PiholeContents:
     """What Pi-hole has.
 

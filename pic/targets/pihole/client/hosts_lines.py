@@ -13,11 +13,10 @@ only for an edit that says so. Every other line is foreign, and stays as it is, 
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.core import wording
 from pic.core.errors import PiholeError
-from pic.core.frozen import frozen
 from pic.model.names import UnusableHostError, normalise
 from pic.model.plan import Family, LiveRecord, Maker
 from pic.planning.dns.records import may_take_over
@@ -40,7 +39,7 @@ SHOWN = 8  # characters of an id in a marker
 _OF_PIC = re.compile(r"k8s:(?P<cluster>[0-9A-Za-z-]+)(\.(?P<stack>[0-9A-Za-z-]+))?(\*[0-9]+)?")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Rules:
     """The rules for edits.
 
@@ -84,7 +83,7 @@ class Rules:
         return may_take_over(self.take_over, self.maker(line), alone=alone)
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LineChange:
     """The change that one edit makes to the lines.
 
@@ -100,7 +99,7 @@ class LineChange:
     left: tuple[int, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Merged:
     """The lines after some edits.
 

@@ -9,12 +9,11 @@ import json
 import ssl
 import threading
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
 from pic.core import http, wording
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.targets.pihole.client.protocol import invalid
 
@@ -26,7 +25,7 @@ LARGEST_ANSWER = 16 * 1024 * 1024
 _one_at_a_time = threading.Lock()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Trust:
     """Which certificates the client accepts.
 
@@ -42,7 +41,7 @@ class Trust:
     insecure: bool = False
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class HttpTimeouts(http.Timeouts):
     """How long to wait for Pi-hole, which gets each request once."""
 
@@ -51,7 +50,7 @@ class HttpTimeouts(http.Timeouts):
     retries: int = 0
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class PiholeResponse:
     """An answer of Pi-hole.
 

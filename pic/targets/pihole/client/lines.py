@@ -3,10 +3,10 @@
 import ipaddress
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from functools import lru_cache
 from itertools import takewhile
 
-from pic.core.frozen import frozen
 from pic.core.text import is_visible
 from pic.model.plan import Family
 
@@ -18,7 +18,7 @@ _LONGEST_NAME = 255
 _LONGEST_LABEL = 63
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Line:
     """The content of a line.
 

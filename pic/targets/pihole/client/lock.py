@@ -10,17 +10,17 @@ import hashlib
 import os
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import private_folder, windows
 from pic.core.errors import PiholeError
 from pic.core.file_lock import try_lock
-from pic.core.frozen import frozen
 
 _MODE = 0o644  # a user may lock a file as soon as they may read it
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LockTimeouts:
     """How long to wait for the lock, in seconds.
 

@@ -1,14 +1,14 @@
 """Defines the operations on a Pi-hole, which both of its interfaces implement."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Protocol
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.frozen import frozen
 from pic.model.plan import Family, LiveRecord
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class RecordEdit:
     """The address that our record of a host and family should have.
 

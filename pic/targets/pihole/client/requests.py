@@ -7,10 +7,9 @@ new names of one address share lines as well.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from pic.core.errors import PiholeError
-from pic.core.frozen import frozen
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.hosts_lines import LineChange, Merged, apply_changes
 from pic.targets.pihole.client.http import encode
@@ -24,7 +23,7 @@ LARGEST_FOR_WEB = 61_000
 SHARED_FROM = 55_000
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class ReplaceList:
     """A request that replaces the whole list.
 
@@ -36,7 +35,7 @@ class ReplaceList:
     by_line: Mapping[str, tuple[LineChange, ...]]
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Put:
     """A request that adds a line.
 
@@ -48,7 +47,7 @@ class Put:
     changes: tuple[LineChange, ...] = ()
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class EditLines:
     """Requests for single lines: first all that add one, so a name always resolves.
 

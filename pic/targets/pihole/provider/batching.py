@@ -15,7 +15,6 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from pic.core.errors import FailureClass, PicError, PiholeError
-from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.targets.base import INTERRUPTED
 from pic.targets.pihole.client.protocol import LocalRecords, RecordEdit
@@ -26,7 +25,7 @@ Records = tuple[LiveRecord, ...]
 T = TypeVar("T")
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class Window:
     """How long a batch and a session stay open, in seconds.
 

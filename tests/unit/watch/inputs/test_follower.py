@@ -12,7 +12,6 @@ from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ApiTransport, Listing, Timeouts
 from pic.core import logs
 from pic.core.errors import ClusterError
-from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.settings import kinds
 from pic.watch.inputs.follower import Follower, FollowerTimes, ProblemLog, following
@@ -306,7 +305,7 @@ class LateStream(Stream):
         self.closed = True
 
 
-@frozen
+@dataclass(frozen=True, slots=True)
 class LateTransport(ApiTransport):
     """An API server that opens a watch only after the follower was stopped."""
 
