@@ -22,7 +22,7 @@ from bench.errors import BenchError
 from bench.guard_round import STACK
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import FIELD_MANAGER, Plan, Resource
-from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
+from pic.model.published import BaseDomain, PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.run import plan_steps, stack_config
 from pic.run.stack_config import StackConfig
@@ -119,7 +119,7 @@ def _rows(plan: Plan, config: StackConfig) -> tuple[PublicResource, ...]:
             it.host,
             it.host,
             sso=it.spec.http.sso,
-            targets=tuple(PublicTarget(target.ip, target.port, 1) for target in it.spec.targets),
+            targets=tuple(PublicBackend(target.ip, target.port, 1) for target in it.spec.targets),
             domain_id="d1",
         )
         for number, it in enumerate(plan.resources, 1)

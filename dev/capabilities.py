@@ -16,7 +16,7 @@ from pic.model.operators import BOVF, OPERATORS, Schema
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import Plan
 from pic.model.ports import TCP, UDP
-from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
+from pic.model.published import BaseDomain, PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
@@ -65,8 +65,8 @@ _BY_HAND = PublicResource(
     "by hand",
     HOST,
     sso=False,
-    targets=(PublicTarget("10.0.0.1", 80, 1),),
-    locks=frozenset({"password"}),
+    targets=(PublicBackend("10.0.0.1", 80, 1),),
+    credentials=frozenset({"password"}),
 )
 
 

@@ -86,10 +86,10 @@ class Command:
         from semver import VersionInfo  # noqa: PLC0415 - only some runs need it
 
         with contextlib.suppress(ValueError, subprocess.TimeoutExpired):
-            answer = subprocess.run(
+            result = subprocess.run(
                 [self.command, "version"], capture_output=True, text=True, check=False, timeout=60
             )
-            return VersionInfo.parse(answer.stdout.strip().removeprefix("v"))
+            return VersionInfo.parse(result.stdout.strip().removeprefix("v"))
         return None
 
     def run(
@@ -189,9 +189,9 @@ def _read(
     return "".join(out), "".join(err), stopped < math.inf
 
 
-def checked(answer: CommandResult) -> CommandResult:
+def checked(result: CommandResult) -> CommandResult:
     """Return an answer of the CLI, or raise its complaint as an `EngineError`."""
-    if answer.code != 0:
-        message = answer.stderr.strip() or answer.stdout.strip()
+    if result.code != 0:
+        message = result.stderr.strip() or result.stdout.strip()
         raise EngineError(message.removeprefix("error: "))
-    return answer
+    return result

@@ -103,13 +103,13 @@ def install_plugin(cli: str, environment: Mapping[str, str]) -> None:
     Raises:
         EngineError: The CLI failed.
     """
-    words = ["plugin", "install", "resource", "kubernetes", metadata.version(PLUGIN_SDK)]
-    reason = failure_of([cli, *words, "--non-interactive"], environment)
+    arguments = ["plugin", "install", "resource", "kubernetes", metadata.version(PLUGIN_SDK)]
+    reason = failure_of([cli, *arguments, "--non-interactive"], environment)
     if reason is not None:
         raise EngineError(
             f"Pulumi could not install its Kubernetes plugin: {reason or 'it gave no reason'}. Run"
             f" {wording.command('init')} --install-pulumi again, or bring the plugin's archive"
-            f" here and run {cli} {' '.join(words)} --file ARCHIVE"
+            f" here and run {cli} {' '.join(arguments)} --file ARCHIVE"
         )
 
 
@@ -117,7 +117,7 @@ def failure_of(
     command: list[str], environment: Mapping[str, str], timeout: float | None = None
 ) -> str | None:
     """Run Pulumi's CLI, and return its last line of error; None if it succeeds."""
-    answer = subprocess.run(  # noqa: S603 - the user's CLI, without a shell
+    result = subprocess.run(  # noqa: S603 - the user's CLI, without a shell
         command,
         env={**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
         stdin=subprocess.DEVNULL,
@@ -127,6 +127,6 @@ def failure_of(
         check=False,
         timeout=timeout,
     )
-    if answer.returncode == 0:
+    if result.returncode == 0:
         return None
-    return answer.stderr.strip().rpartition("\n")[2].removeprefix("error: ")
+    return result.stderr.strip().rpartition("\n")[2].removeprefix("error: ")

@@ -64,7 +64,7 @@ def _ask_cli(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> 
     if not cli:
         return ""
     try:
-        answer = subprocess.run(  # noqa: S603 - the installed CLI, without a shell
+        result = subprocess.run(  # noqa: S603 - the installed CLI, without a shell
             [cli, "whoami", "--json", "--non-interactive"],
             cwd=root,
             env=environment,
@@ -73,6 +73,6 @@ def _ask_cli(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> 
             check=True,
             timeout=_WHOAMI_SECONDS,
         )
-        return str(json.loads(answer.stdout)["url"] or "")
+        return str(json.loads(result.stdout)["url"] or "")
     except (OSError, subprocess.SubprocessError, ValueError, KeyError, TypeError):
         return ""

@@ -77,18 +77,18 @@ class Judge:
 
     def owner(self, lock: Lock) -> LockOwner:
         """Say what became of the run that made a lock."""
-        fates = {
+        states = {
             processes.fate(record.process, self.proc)
             for record in self.records
             if _is_of(lock, record)
         }
         # Such as `pulumi refresh`, which runs no program that could write a record.
         may_run_here = (
-            not fates and lock.host == self.host and processes.is_cli(lock.pid, self.proc)
+            not states and lock.host == self.host and processes.is_cli(lock.pid, self.proc)
         )
-        if ProcessState.RUNNING in fates or may_run_here:
+        if ProcessState.RUNNING in states or may_run_here:
             return LockOwner.RUNNING
-        return LockOwner.ENDED if fates == {ProcessState.ENDED} else LockOwner.UNKNOWN
+        return LockOwner.ENDED if states == {ProcessState.ENDED} else LockOwner.UNKNOWN
 
     def is_dead(self, lock: Lock) -> bool:
         """Say whether the owner of a lock has certainly ended, or has abandoned it."""

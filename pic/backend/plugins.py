@@ -78,10 +78,10 @@ def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
     cli = installation.find_cli(environment)
     if not cli:
         raise EngineError(f"{failure}: there is no pulumi on PATH")
-    words = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
+    arguments = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
     try:
         with tempfile.TemporaryDirectory() as folder:
-            command = [cli, *words, "--file", str(_written(Path(folder), script))]
+            command = [cli, *arguments, "--file", str(_written(Path(folder), script))]
             reason = installation.failure_of(command, environment, timeout=120)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise EngineError(f"{failure}: {error}") from error

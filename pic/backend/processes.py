@@ -98,10 +98,10 @@ def cli_above(pid: int, proc: Path = PROC) -> int:
 def arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
     """Return the command line of a process, without the program; nothing if it has ended."""
     try:
-        words = (proc / str(pid) / "cmdline").read_text(errors="replace").split("\0")
+        argv = (proc / str(pid) / "cmdline").read_text(errors="replace").split("\0")
     except OSError:
         return ()
-    return tuple(words[1:])
+    return tuple(argv[1:])
 
 
 def command_line() -> Sequence[str] | None:
@@ -113,10 +113,10 @@ def command_line() -> Sequence[str] | None:
     return None if this_machine() is None else arguments(cli_above(os.getppid())) or None
 
 
-def is_targeted_update(words: Sequence[str]) -> bool:
+def is_targeted_update(arguments: Sequence[str]) -> bool:
     """Say whether a command line of the CLI deploys only some resources."""
-    is_targeted = any(word.startswith(("--target", "-t")) for word in words)
-    return is_targeted and {"destroy", "down", "dn", "refresh"}.isdisjoint(words)
+    is_targeted = any(argument.startswith(("--target", "-t")) for argument in arguments)
+    return is_targeted and {"destroy", "down", "dn", "refresh"}.isdisjoint(arguments)
 
 
 def _fields(pid: int, proc: Path) -> list[str]:

@@ -8,7 +8,15 @@ from pic.backend.obstacles import Obstacles
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE, REPAIRS, UNCLAIMED
+from pic.model.plan import (
+    CREDENTIAL_IDS,
+    KIND,
+    OBJECT,
+    PUBLIC_TYPE,
+    RECORD_TYPE,
+    REPAIRS,
+    UNCLAIMED,
+)
 from pic.model.resource_id import NO_ID, ResourceId
 
 STACK_TYPE = obstacles.STACK_TYPE
@@ -26,7 +34,7 @@ class StateResource:
         inputs: The object as the last deployment declared it.
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         imported: Whether it was declared as something that is live already.
-        lock_ids: The id that each lock had when pic wrote it.
+        credential_ids: The id that each lock had when pic wrote it.
         unclaimed: Whether others made it, and no update has succeeded since its import.
         stamps: The version of the Secret from which each of those locks was written.
         repairs: Its count of repairs; empty if its last update was none.
@@ -37,7 +45,7 @@ class StateResource:
     inputs: Raw
     pangolin_id: ResourceId = NO_ID
     imported: bool = field(default=False, compare=False)
-    lock_ids: Raw = field(default_factory=dict, compare=False)
+    credential_ids: Raw = field(default_factory=dict, compare=False)
     unclaimed: bool = field(default=False, compare=False)
     stamps: Raw = field(default_factory=dict, compare=False)
     repairs: str = field(default="", compare=False)
@@ -220,7 +228,7 @@ def _resource(entry: Raw) -> StateResource:
     return StateResource(
         *(text(entry.get("urn")), (namespace, name), inputs, pangolin_id),
         imported=bool(entry.get("importID")),
-        lock_ids=mapping(outputs.get(LOCK_IDS), LOCK_IDS),
+        credential_ids=mapping(outputs.get(CREDENTIAL_IDS), CREDENTIAL_IDS),
         unclaimed=bool(outputs.get(UNCLAIMED)),
         stamps=mapping(outputs.get("locks"), "locks"),
         repairs=text(outputs.get(REPAIRS)),

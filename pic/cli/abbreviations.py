@@ -25,9 +25,9 @@ _BY_VERB = {
 }
 
 
-def spelled_out(words: Sequence[str]) -> list[str]:
+def spelled_out(argv: Sequence[str]) -> list[str]:
     """Return a command line in which each such abbreviation is the flag that it meant."""
-    meant = _BY_VERB.get(words[0], {}) if words else {}
-    end = words.index("--") if "--" in words else len(words)
-    parts = (word.partition("=") for word in words[:end])
-    return [*(meant.get(flag, flag) + sign + value for flag, sign, value in parts), *words[end:]]
+    meant = _BY_VERB.get(argv[0], {}) if argv else {}
+    end = argv.index("--") if "--" in argv else len(argv)
+    parts = (argument.partition("=") for argument in argv[:end])
+    return [*(meant.get(flag, flag) + sign + value for flag, sign, value in parts), *argv[end:]]

@@ -98,12 +98,12 @@ def _selected(root: Path, environment: Mapping[str, str]) -> str:
     from pic.backend.command import Command  # noqa: PLC0415 - it needs Unix
 
     quiet = {"PULUMI_SKIP_UPDATE_CHECK": "true"}
-    answer = Command(environment).run(["stack", "ls", "--json"], str(root), quiet)
+    result = Command(environment).run(["stack", "ls", "--json"], str(root), quiet)
     problem = "Pulumi cannot list the stacks of this project"
-    if answer.code != 0:
-        raise EngineError(f"{problem}: {answer.reason}")
+    if result.code != 0:
+        raise EngineError(f"{problem}: {result.reason}")
     try:
-        listed = [mapping(it, "stack") for it in sequence(json.loads(answer.stdout), "stacks")]
+        listed = [mapping(it, "stack") for it in sequence(json.loads(result.stdout), "stacks")]
     except (ValueError, MalformedError) as error:
         raise EngineError(f"{problem}: {error}") from error
     names = [text(it.get("name")) for it in [it for it in listed if it.get("current")] or listed]

@@ -56,7 +56,7 @@ class Parser(argparse.ArgumentParser):
     """Raises an error for invalid usage, where argparse would print it and exit."""
 
     verb: argparse.ArgumentParser | None = None
-    words: Sequence[str] = ()
+    argv: Sequence[str] = ()
 
     def add_argument(self, *names: str, **details: Any) -> argparse.Action:
         """Add an argument, with its short flag if there is one."""
@@ -81,20 +81,20 @@ class Parser(argparse.ArgumentParser):
             return message + (_as_setting(flag[1], known) or _nearest(flag[1], known))
         return message
 
-    def _without_verb(self, word: str) -> str:
-        later = [it for it in self.words if it in SUMMARIES]
-        if later and self.words[0].startswith("-"):
-            rest = list(self.words)
+    def _without_verb(self, argument: str) -> str:
+        later = [it for it in self.argv if it in SUMMARIES]
+        if later and self.argv[0].startswith("-"):
+            rest = list(self.argv)
             rest.remove(later[0])
             return (
                 "the verb comes before the flags. Run"
                 f" {wording.command(later[0], shlex.join(rest))}"
             )
-        if hint := _habit(word):
-            return f"there is no verb {word}. {hint}"
+        if hint := _habit(argument):
+            return f"there is no verb {argument}. {hint}"
         listing = f". Run {wording.command('--help')} for a list of the verbs"
-        advice = _nearest(word, SUMMARIES) or listing
-        return f"there is no verb {word}{advice}"
+        advice = _nearest(argument, SUMMARIES) or listing
+        return f"there is no verb {argument}{advice}"
 
 
 def epilog() -> str:
@@ -115,10 +115,10 @@ def epilog() -> str:
     return "\n".join(lines)
 
 
-def _habit(word: str) -> str:
+def _habit(argument: str) -> str:
     """Return what to run in place of another tool's verb; empty if the word is none."""
     pic = wording.current().program
-    match word:
+    match argument:
         case "apply" | "deploy":
             return f"To deploy, run {pic} up. To look first, run {pic} diff"
         case "get" | "list" | "ls":
@@ -155,8 +155,8 @@ def _as_setting(flag: str, known: Sequence[str]) -> str:
     return key and f". pic:{key} is a setting. To set it for this run, use --config {key}=VALUE"
 
 
-def _nearest(word: str, known: Iterable[str]) -> str:
-    near = get_close_matches(word, known, n=1, cutoff=0.7)
+def _nearest(argument: str, known: Iterable[str]) -> str:
+    near = get_close_matches(argument, known, n=1, cutoff=0.7)
     return f". Did you mean {near[0]}?" if near else ""
 
 
@@ -177,14 +177,14 @@ def _group(title: str) -> str:
     return "\n".join([f"{title}:", *lines])
 
 
-def parser(words: Sequence[str]) -> Parser:
+def parser(argv: Sequence[str]) -> Parser:
     """Return the parser of a command line.
 
     Only the verb that it names is loaded: the others would take most of the time of `pic --help`.
     """
-    chosen = next((word for word in words if not word.startswith("-")), "")
+    chosen = next((argument for argument in argv if not argument.startswith("-")), "")
     # After a verb, every word is for that verb: nothing can show the others.
-    alone = chosen in SUMMARIES and chosen == words[0] and chosen != "completion"
+    alone = chosen in SUMMARIES and chosen == argv[0] and chosen != "completion"
     top = Parser(
         prog=naming.invoked(),
         usage="%(prog)s [-h] [--version] VERB ...",
@@ -205,7 +205,7 @@ def parser(words: Sequence[str]) -> Parser:
     top.add_argument("--version", action=_Version, nargs=0, help="print the version of pic")
     top.set_defaults(parser=top)
     top.verb = verbs.choices.get(chosen)
-    top.words = words
+    top.argv = argv
     return top
 
 
@@ -218,23 +218,23 @@ def main(
         arguments: The words after `pic`; None takes those of this process.
         environment: The environment variables; None takes those of this process.
     """
-    words = abbreviations.spelled_out(sys.argv[1:] if arguments is None else arguments)
+    argv = abbreviations.spelled_out(sys.argv[1:] if arguments is None else arguments)
     if environment is None:
         environment = os.environ
     if naming.invoked() != naming.FIRST:
         environment = {**environment, wording.PROGRAM_VARIABLE: naming.invoked()}
     with wording.using(wording.Renderer(program=naming.invoked())), exits.quiet_memory_errors():
-        return _parse_and_run(words, environment)
+        return _parse_and_run(argv, environment)
 
 
-def _parse_and_run(words: Sequence[str], environment: Mapping[str, str]) -> int:
-    if not words:
-        parser(words).print_help(sys.stderr)
+def _parse_and_run(argv: Sequence[str], environment: Mapping[str, str]) -> int:
+    if not argv:
+        parser(argv).print_help(sys.stderr)
         return SettingsError.exit_code
     try:
-        options = parser(words).parse_args(words)
+        options = parser(argv).parse_args(argv)
     except UsageError as error:
-        return _report_usage(error, words)
+        return _report_usage(error, argv)
     if isinstance(sys.stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
         codecs.register_error("pic-plain", _plain)
@@ -253,13 +253,13 @@ def _explain(code: int) -> None:
         logs.log(logs.INFO, f"exit code {code}: {link}")
 
 
-def _report_usage(error: UsageError, words: Sequence[str]) -> int:
+def _report_usage(error: UsageError, argv: Sequence[str]) -> int:
     # The flags are not parsed, so the words themselves must say whether to log.
-    log_format = next((entry for entry in LogFormat if _selects(entry, words)), None)
+    log_format = next((entry for entry in LogFormat if _selects(entry, argv)), None)
     if log_format is None:
         message = wrapping.of_message(f"{error.prog}: error: {error}", logs.columns(sys.stderr))
         print(f"{error.usage}{message}", file=sys.stderr)
-        if "--verbose" in words:
+        if "--verbose" in argv:
             logs.configure(None, logs.INFO)
             _explain(SettingsError.exit_code)
     else:
@@ -268,9 +268,9 @@ def _report_usage(error: UsageError, words: Sequence[str]) -> int:
     return SettingsError.exit_code
 
 
-def _selects(log_format: LogFormat, words: Sequence[str]) -> bool:
-    in_two_words = ("--log-format", log_format) in pairwise(words)
-    return in_two_words or f"--log-format={log_format}" in words
+def _selects(log_format: LogFormat, argv: Sequence[str]) -> bool:
+    in_two_arguments = ("--log-format", log_format) in pairwise(argv)
+    return in_two_arguments or f"--log-format={log_format}" in argv
 
 
 def _log_format(value: str | None) -> LogFormat | None:

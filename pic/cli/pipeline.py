@@ -108,8 +108,8 @@ def _chosen(job: Job) -> Callable[[Job], int]:
     return VERBS[job.input("verb")]
 
 
-def _git(*words: str) -> bytes:
-    result = subprocess.run(["git", *words], capture_output=True, check=False)  # noqa: S603, S607 - the runner's git, without a shell
+def _git(*arguments: str) -> bytes:
+    result = subprocess.run(["git", *arguments], capture_output=True, check=False)  # noqa: S603, S607 - the runner's git, without a shell
     if result.returncode:
         problem = result.stderr.decode(errors="replace").strip()
         raise SettingsError([f"{problem}. Check the inputs stack and base, and the fetch depth"])
@@ -120,9 +120,9 @@ def _base(job: Job) -> str:
     """Return the commit to compare with. Only GitHub checks out a merge with the target branch."""
     if job.input("base") != _FIRST_PARENT or not gitea.runs(job.environment):
         return job.input("base")
-    target = gitea.Gitea(job.environment).target()
+    target_commit = gitea.Gitea(job.environment).target()
     try:
-        return _git("merge-base", "--", "HEAD", target).decode().strip()
+        return _git("merge-base", "--", "HEAD", target_commit).decode().strip()
     except SettingsError as error:
         problem = "the checkout lacks the commit at which this pull request left its target branch"
         remedy = "On Gitea and Forgejo, check out with fetch-depth: 0, or set the input base"
@@ -305,9 +305,9 @@ def _up(job: Job) -> int:
 
 def _reviewed(job: Job) -> dict[str, str]:
     """Return what reviewers acknowledged. A forge that fails must not stop the other changes."""
-    words = ["diff", f"--stack={job.stack}", "--quiet"]
+    arguments = ["diff", f"--stack={job.stack}", "--quiet"]
     try:
-        compared = reporting.compare(main.parser(words).parse_args(words), job.environment)
+        compared = reporting.compare(main.parser(arguments).parse_args(arguments), job.environment)
         # A pull request may have been approved before pic was upgraded.
         held = (*compared.context.plan.held, *compared.context.plan.held_earlier)
         if not held:

@@ -27,12 +27,12 @@ BACKEND = "PULUMI_BACKEND_URL"
 RUNNER_TEMP = "RUNNER_TEMP"
 
 
-def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
+def run(argv: Sequence[str], environment: MutableMapping[str, str]) -> int:
     """Deploy, and return the exit code. Flags that this module does not know go to `pic up`."""
     parser = argparse.ArgumentParser(prog="python -m pic.cli.schedule", allow_abbrev=False)
     parser.add_argument("--stack", required=True)
     parser.add_argument("--state-namespace", type=common.namespace, default="")
-    options, flags = parser.parse_known_args(words)
+    options, flags = parser.parse_known_args(argv)
     environment[wording.SCHEDULE_VARIABLE] = "true"
     try:
         with ExitStack() as held:

@@ -27,7 +27,7 @@ from pic.core.json_values import Raw, text
 from pic.model.register import timestamp
 from pic.settings.parse import Settings
 
-T = TypeVar("T", http.Response, http.OpenAnswer)
+T = TypeVar("T", http.Response, http.OpenResponse)
 Timeouts: TypeAlias = http.Timeouts
 TIMEOUTS = Timeouts()
 # Bytes of an answer. A page has 500 objects, etcd takes 1.5 MiB for each, and JSON may write a byte
@@ -175,9 +175,9 @@ class ApiTransport:
             return self._authenticated(http.send, policy, method, url, content)
 
         url = f"{self.server}{path}"
-        answer = http.follow(ask, url, to_any_host=False) if method == "GET" else ask(url)
-        self.clock.set(answer.headers.get("Date"))
-        return _result(answer, url)
+        response = http.follow(ask, url, to_any_host=False) if method == "GET" else ask(url)
+        self.clock.set(response.headers.get("Date"))
+        return _result(response, url)
 
     def _authenticated(
         self,
@@ -195,12 +195,12 @@ class ApiTransport:
 
         access = self.credentials.current(self.pool)
         with _network_errors(self.server):
-            answer = attempt(access)
-            if answer.status == 401 and self.credentials.refresh(self.pool, access):
-                if not isinstance(answer, http.Response):
-                    answer.close()
+            response = attempt(access)
+            if response.status == 401 and self.credentials.refresh(self.pool, access):
+                if not isinstance(response, http.Response):
+                    response.close()
                 return attempt(self.credentials.access)
-            return answer
+            return response
 
     def stream(self, path: str, silence: float) -> "Stream":
         """Request an answer that arrives line by line, such as a watch.
@@ -216,11 +216,11 @@ class ApiTransport:
         # A watch has no end to wait for, and its caller decides when to try again.
         policy = http.Policy(replace(self.timeouts, read=silence, total=math.inf), LARGEST)
         url = f"{self.server}{path}"
-        answer = self._authenticated(http.begin, policy, "GET", url)
-        if answer.status >= 300:
+        response = self._authenticated(http.begin, policy, "GET", url)
+        if response.status >= 300:
             with _network_errors(self.server):
-                _result(http.finish(answer, LARGEST), url)
-        return Stream(answer, self.server)
+                _result(http.finish(response, LARGEST), url)
+        return Stream(response, self.server)
 
 
 def _headers(access: ServerAccess, method: str) -> http.Headers:
@@ -238,8 +238,8 @@ def _headers(access: ServerAccess, method: str) -> http.Headers:
 class Stream:
     """An answer that stays open; each line is one JSON object."""
 
-    def __init__(self, answer: http.OpenAnswer, server: str) -> None:
-        self._answer = answer
+    def __init__(self, response: http.OpenResponse, server: str) -> None:
+        self._response = response
         self._server = server
 
     def __iter__(self) -> Iterator[object]:
@@ -250,7 +250,7 @@ class Stream:
         """
         rest = b""
         with _network_errors(self._server):
-            while chunk := http.next_bytes(self._answer):
+            while chunk := http.next_bytes(self._response):
                 *lines, rest = (rest + chunk).split(b"\n")
                 yield from (_decode(200, line, self._server) for line in lines)
 
@@ -258,14 +258,14 @@ class Stream:
         """End the stream; another thread may be waiting for its next line."""
         # `close` would not wake up that thread.
         try:
-            self._answer.shutdown()
+            self._response.shutdown()
         except (ValueError, RuntimeError, OSError):
             # The stream has ended already, or the connection is closed.
             return
 
     def close(self) -> None:
         """Close the connection, which cannot be reused in the middle of an answer."""
-        self._answer.close()
+        self._response.close()
 
 
 @contextmanager
@@ -273,19 +273,19 @@ def _network_errors(server: str) -> Iterator[None]:
     """Turn each network error into a ClusterError that names the server."""
     try:
         yield
-    except http.NoAnswerError as error:
+    except http.NoResponseError as error:
         raise ClusterError(
             f"no answer from {server}: {error}. Check the network, {_cluster_choice()}"
         ) from error
 
 
-def _result(answer: http.Response, url: str) -> object:
-    if answer.redirect:
+def _result(response: http.Response, url: str) -> object:
+    if response.redirect:
         raise ClusterError(
-            f"{url} redirects to {answer.redirect}. Put the URL of the API server itself into the"
+            f"{url} redirects to {response.redirect}. Put the URL of the API server itself into the"
             " kubeconfig"
         )
-    return _decode(answer.status, answer.content, url)
+    return _decode(response.status, response.content, url)
 
 
 def _decode(status: int, data: bytes, url: str) -> object:
@@ -296,16 +296,16 @@ def _decode(status: int, data: bytes, url: str) -> object:
         ClusterError: The answer is a success without JSON, as a captive portal sends it.
     """
     try:
-        answer = http.decode(data)
+        decoded = http.decode(data)
     except ValueError as error:
         if status < 400:
             raise ClusterError(f"{url} answered with something that is not JSON") from error
-        answer = {}
+        decoded = {}
     if status >= 400:
-        body = answer if isinstance(answer, dict) else {}
+        body = decoded if isinstance(decoded, dict) else {}
         reason = text(body.get("message")) or "no reason given"
         raise StatusError(status, reason, namespace_gone=_is_namespace_gone(status, body))
-    return answer
+    return decoded
 
 
 def _is_namespace_gone(status: int, body: Raw) -> bool:

@@ -58,8 +58,8 @@ def _exists(transport: Transport, live: LiveResource) -> bool:
     listing_of_one = Listing(RESOURCES.kind, live.namespace)
     query = urlencode({"fieldSelector": f"metadata.name={live.name}"})
     try:
-        answer = mapping(transport.get(f"{listing_of_one.path}?{query}"), "list")
+        response = mapping(transport.get(f"{listing_of_one.path}?{query}"), "list")
     except listing.StatusError as error:
         raise listing.listing_error(listing_of_one, "list", error) from error
-    items = [mapping(item, "items[]") for item in sequence(answer.get("items"), "items")]
+    items = [mapping(item, "items[]") for item in sequence(response.get("items"), "items")]
     return any(mapping(item.get("metadata"), "metadata").get("uid") == live.uid for item in items)

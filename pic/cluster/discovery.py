@@ -13,7 +13,7 @@ class Discovery:
 
     def __init__(self, transport: Transport) -> None:
         self._transport = transport
-        self._answers: dict[str, Raw | None] = {}
+        self._responses: dict[str, Raw | None] = {}
 
     def has_group(self, group: str) -> bool:
         """Say whether the cluster has an API group. One request answers this for all groups."""
@@ -25,18 +25,18 @@ class Discovery:
         if not self.has_group(kind.group):
             return False
         for version in (kind.version, *kind.earlier_versions):
-            answer = self._get(replace(kind, version=version).path)
-            if answer is None:
+            response = self._get(replace(kind, version=version).path)
+            if response is None:
                 return True
-            if any(it.get("name") == kind.plural for it in maps_at(answer, "resources")):
+            if any(it.get("name") == kind.plural for it in maps_at(response, "resources")):
                 return True
         return False
 
     def _get(self, path: str) -> Raw | None:
         """Return an answer; empty if there is no such path, and None after another error."""
-        if path not in self._answers:
+        if path not in self._responses:
             try:
-                self._answers[path] = part(self._transport.get(path))
+                self._responses[path] = part(self._transport.get(path))
             except StatusError as error:
-                self._answers[path] = {} if error.status == 404 else None
-        return self._answers[path]
+                self._responses[path] = {} if error.status == 404 else None
+        return self._responses[path]

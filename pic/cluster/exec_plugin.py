@@ -126,13 +126,13 @@ def _decoded(output: str) -> Raw:
         return mapping(yaml_text.parse(output), _KIND)
 
 
-def _with_answer(plugin: Plugin, access: ServerAccess, answer: Raw) -> ServerAccess:
-    if (answer.get("apiVersion", plugin.version), answer.get("kind", _KIND)) != (
+def _with_answer(plugin: Plugin, access: ServerAccess, output: Raw) -> ServerAccess:
+    if (output.get("apiVersion", plugin.version), output.get("kind", _KIND)) != (
         plugin.version,
         _KIND,
     ):
         raise _error(plugin, f"printed no {_KIND} of {plugin.version}")
-    status = mapping(answer.get("status"), "status")
+    status = mapping(output.get("status"), "status")
     token, certificate, key = (
         strict_text(status.get(it)) for it in ("token", "clientCertificateData", "clientKeyData")
     )

@@ -537,17 +537,17 @@ def list_pages(transport: Transport, listing: Listing, size: int = PAGE_SIZE) ->
             return
 
 
-def _page(answer: object, listing: Listing) -> ListPage:
+def _page(response: object, listing: Listing) -> ListPage:
     # A proxy or a wrong server may answer with other JSON, which must not count as an empty list.
     expected = f"{listing.kind.name}List"
-    match answer:
+    match response:
         case {"kind": kind, "metadata": dict() as metadata, "items": list() as items} if (
             kind == expected and all(isinstance(item, dict) for item in items)
         ):
             version = metadata.get("resourceVersion")
             token = metadata.get("continue")
             return ListPage(items, text(version), text(token))
-    kind = text(answer.get("kind")) if isinstance(answer, dict) else "no object"
+    kind = text(response.get("kind")) if isinstance(response, dict) else "no object"
     raise ClusterError(f"listing {listing} gave {kind or 'no kind'}, not a whole {expected}")
 
 

@@ -126,8 +126,8 @@ def list_watched_stacks(transport: Transport, namespace: str) -> list[str]:
 
 
 def _listed(transport: Transport, namespace: str, **selectors: str) -> list[Raw]:
-    answer = transport.get(f"{_path(namespace)}?{urlencode(selectors)}")
-    return maps(mapping(answer, "the list").get("items"), "items")
+    response = transport.get(f"{_path(namespace)}?{urlencode(selectors)}")
+    return maps(mapping(response, "the list").get("items"), "items")
 
 
 def _metadata(body: Raw) -> Raw:

@@ -92,8 +92,8 @@ class NewtSecret:
     def _collection(self) -> str:
         return f"{CORE}/namespaces/{self.namespace}/secrets"
 
-    def _parsed(self, answer: object) -> NewtCredentials:
-        body = mapping(answer, "the Secret")
+    def _parsed(self, response: object) -> NewtCredentials:
+        body = mapping(response, "the Secret")
         data = string_map(body.get("data"), "data")
         newt, secret = (
             base64.b64decode(data.get(key, "")).decode(errors="replace")

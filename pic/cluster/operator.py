@@ -33,12 +33,12 @@ def deployments(transport: Transport) -> list[Raw] | None:
         ClusterError: The API server did not return them.
     """
     try:
-        answer = mapping(transport.get(PATH), "deployments")
+        response = mapping(transport.get(PATH), "deployments")
     except StatusError as error:
         if error.status == 403:
             return None
         raise ClusterError(f"cannot list Deployments: {error} (HTTP {error.status})") from error
-    return [mapping(it, "items[]") for it in sequence(answer.get("items"), "items")]
+    return [mapping(it, "items[]") for it in sequence(response.get("items"), "items")]
 
 
 def parse(body: Raw) -> OperatorDeployment:

@@ -82,10 +82,10 @@ def socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) 
             raise OSError("the SOCKS proxy rejects the user or the password")
     elif method != b"\5\0":
         raise OSError("the proxy asks for a login, or does not speak SOCKS 5")
-    target = b"\3" + _counted(name)
+    destination = b"\3" + _counted(name)
     if address:
-        target = (b"\1" if address.version == 4 else b"\4") + address.packed
-    link.sendall(b"\5\1\0" + target + port.to_bytes(2))
+        destination = (b"\1" if address.version == 4 else b"\4") + address.packed
+    link.sendall(b"\5\1\0" + destination + port.to_bytes(2))
     _, reply, _, kind = _received(link, 4)
     if reply:
         raise OSError(f"the SOCKS proxy cannot connect to the server (reply {reply})")

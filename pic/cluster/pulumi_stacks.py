@@ -77,12 +77,12 @@ def _patch(metadata: Raw, reason: str, now: str) -> Raw:
     return patch
 
 
-def main(words: Sequence[str], environment: Mapping[str, str]) -> int:
+def main(argv: Sequence[str], environment: Mapping[str, str]) -> int:
     """Restart each stalled Stack, and return 1 if one does not get as far as an update."""
     parser = argparse.ArgumentParser(prog="python -m pic.cluster.pulumi_stacks")
     parser.add_argument("namespace")
     parser.add_argument("names", nargs="+", metavar="name", help="the name of a Stack object")
-    options = parser.parse_args(words)
+    options = parser.parse_args(argv)
     code = 0
     for name in options.names:
         try:

@@ -84,14 +84,14 @@ def _published_host(status: Raw) -> str:
 
 
 def _miscounted(live: OperatorObject, count: int) -> str:
-    targets = live.spec.targets
+    backends = live.spec.targets
     # An operator that ignores paths makes one target of all paths that lead to the same backend.
-    fewest = len({(target.ip, target.port, target.method) for target in targets})
+    fewest = len({(backend.ip, backend.port, backend.method) for backend in backends})
     if count < fewest:
         missing = f"Pangolin has {count} of {fewest} targets"
         return f"the operator says Ready, but {missing}: see the log of the operator"
-    if count > len(targets):
-        surplus = f"Pangolin has {count} targets, not {len(targets)}"
+    if count > len(backends):
+        surplus = f"Pangolin has {count} targets, not {len(backends)}"
         return (
             f"the operator says Ready, but {surplus}. Earlier backends still get requests until"
             " they are removed in the dashboard of Pangolin"

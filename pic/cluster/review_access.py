@@ -19,7 +19,7 @@ def served_kinds(transport: Transport) -> set[object]:
         ClusterError: The API server did not return them.
     """
     try:
-        answer = mapping(transport.get(listing.PANGOLIN), "kinds")
+        response = mapping(transport.get(listing.PANGOLIN), "kinds")
     except listing.StatusError as error:
         # The API server has no such API group until a CRD of the group is installed.
         if error.status == 404:
@@ -27,7 +27,7 @@ def served_kinds(transport: Transport) -> set[object]:
         raise ClusterError(
             f"cannot read the kinds of the cluster: {error} (HTTP {error.status})"
         ) from error
-    kinds = sequence(answer.get("resources"), "kinds.resources")
+    kinds = sequence(response.get("resources"), "kinds.resources")
     return {mapping(kind, "kinds.resources[]").get("name") for kind in kinds}
 
 
@@ -54,9 +54,9 @@ def is_allowed(transport: Transport, permission: Permission) -> bool:
         "spec": {"resourceAttributes": attributes},
     }
     try:
-        answer = mapping(transport.request("POST", REVIEWS_PATH, review), "review")
+        response = mapping(transport.request("POST", REVIEWS_PATH, review), "review")
     except listing.StatusError as error:
         raise ClusterError(
             f"cannot review the permissions: {error} (HTTP {error.status})"
         ) from error
-    return mapping(answer.get("status"), "status").get("allowed") is True
+    return mapping(response.get("status"), "status").get("allowed") is True

@@ -15,7 +15,7 @@ from pic.cluster.connection import StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, text
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.names import is_label_name, is_object_name
 from pic.model.secrets import KEYS, LABEL, Secret, Stamp
 from pic.snapshot.loose import part
@@ -57,13 +57,13 @@ def read_all(
         return dict(zip(keys, pool.map(lambda key: read(transport, *key), keys), strict=True))
 
 
-def login(transport: Transport, stamp: Stamp, lock: str) -> Login:
+def login(transport: Transport, stamp: Stamp, credential: str) -> Login:
     """Return the value of a lock from exactly the version of a Secret that the plan has seen.
 
     Args:
         transport: Leads to the cluster.
         stamp: The version.
-        lock: One of `access.LOCKS`.
+        credential: One of `access.LOCKS`.
 
     Raises:
         SecretError: The Secret cannot be read, has changed, or does not serve the lock.
@@ -75,9 +75,9 @@ def login(transport: Transport, stamp: Stamp, lock: str) -> Login:
         raise SecretError(
             f"the Secret {stamp.secret} changed after this run made its plan. Run pic again"
         )
-    if flaw := secret.flaws.get(lock):
+    if flaw := secret.flaws.get(credential):
         raise SecretError(flaw)
-    *user, value = (_decoded(data[key]) or "" for key in KEYS[lock])
+    *user, value = (_decoded(data[key]) or "" for key in KEYS[credential])
     return Login("".join(user), value)
 
 
@@ -112,23 +112,23 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         return Secret(problem=problem), {}
     data = part(body, "data")
     flaws = {
-        lock: f"{what} has no usable {LOCKS[lock]}: {found}"
-        for lock in LOCKS
-        if (found := "; ".join(_flaws(data, KEYS[lock])))
+        credential: f"{what} has no usable {CREDENTIALS[credential]}: {found}"
+        for credential in CREDENTIALS
+        if (found := "; ".join(_flaws(data, KEYS[credential])))
     }
     uid = text(metadata.get("uid"))
     version = text(metadata.get("resourceVersion"))
     warnings = {
-        lock: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
-        for lock in LOCKS
-        if lock not in flaws and (found := ", and ".join(_invisible(data, KEYS[lock])))
+        credential: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
+        for credential in CREDENTIALS
+        if credential not in flaws and (found := ", and ".join(_invisible(data, KEYS[credential])))
     }
     return Secret(uid, version, flaws=flaws, warnings=warnings), data
 
 
-def _unread(what: str, answer: str) -> Secret:
+def _unread(what: str, response: str) -> Secret:
     return Secret(
-        problem=f"{what} could not be read, because the API server gave {answer}. The next run"
+        problem=f"{what} could not be read, because the API server gave {response}. The next run"
         " tries again"
     )
 

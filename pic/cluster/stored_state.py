@@ -36,13 +36,13 @@ class StoredState:
             ClusterError: The ConfigMap cannot be read, or is damaged.
         """
         try:
-            answer = self.transport.get(self._path)
+            response = self.transport.get(self._path)
         except StatusError as error:
             if error.status == 404:
                 return None
             raise self._refused("read", error) from error
         try:
-            data = mapping(mapping(answer, "the ConfigMap").get("binaryData"), "binaryData")
+            data = mapping(mapping(response, "the ConfigMap").get("binaryData"), "binaryData")
             return lzma.decompress(base64.b64decode(text(data.get(_KEY))))
         except (ValueError, lzma.LZMAError) as error:
             raise ClusterError(

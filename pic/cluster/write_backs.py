@@ -68,7 +68,7 @@ def stale_addresses(
     deployed = (it for it in plan.resources if it.host not in unsure and not it.leaves)
     public = _owners(it for it in deployed if not it.spec.access.private)
     private = _owners(it for it in plan.resources if it.spec.access.private)
-    staying = _Staying.of(snapshot, plan, removed, unsure)
+    staying = _StayingHosts.of(snapshot, plan, removed, unsure)
     # An Ingress may lose its hosts because it has got another class, or a program has dropped it.
     former = {owner.about.key for live in removed for owner in live.sources}
     found = []
@@ -91,7 +91,7 @@ def _owners(resources: Iterable[Resource]) -> set[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Staying:
+class _StayingHosts:
     """The public hosts that may be live after a run, although the run does not vouch for them.
 
     Attributes:
@@ -109,7 +109,7 @@ class _Staying:
         plan: Plan,
         removed: Collection[LiveResource],
         unsure: Collection[str],
-    ) -> "_Staying":
+    ) -> "_StayingHosts":
         settled = {it.host for it in plan.resources if not it.held}
         settled = settled.union(it.host for it in removed).difference(unsure)
         lives = [
@@ -262,30 +262,32 @@ def write(
     """
     problems: dict[str, list[str]] = {}
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
-        jobs = [(item, pool.submit(_write, transport, item)) for item in write_backs]
-    for item, job in jobs:
+        jobs = [
+            (write_back, pool.submit(_write, transport, write_back)) for write_back in write_backs
+        ]
+    for write_back, job in jobs:
         if error := job.exception():
-            name = f"{item.ingress.namespace}/{item.ingress.name}: {error}"
-            problems.setdefault(item.what, []).append(name)
+            name = f"{write_back.ingress.namespace}/{write_back.ingress.name}: {error}"
+            problems.setdefault(write_back.what, []).append(name)
     for what, failures in problems.items():
         more = f", and {len(failures) - 1} more" if len(failures) > 1 else ""
         tell(f"cannot write {what}: Ingress {failures[0]}{more}")
 
 
-def _write(transport: Transport, item: WriteBack) -> None:
-    ingress = item.ingress
+def _write(transport: Transport, write_back: WriteBack) -> None:
+    ingress = write_back.ingress
     # With the uid, an apply cannot create an Ingress that was deleted in the meantime.
     identity = {"name": ingress.name, "namespace": ingress.namespace, "uid": ingress.uid}
     body = {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "Ingress",
-        **item.applied,
-        "metadata": {**identity, **item.applied.get("metadata", {})},  # type: ignore[dict-item]
+        **write_back.applied,
+        "metadata": {**identity, **write_back.applied.get("metadata", {})},  # type: ignore[dict-item]
     }
     path = f"{NETWORKING}/namespaces/{ingress.namespace}/ingresses/{ingress.name}"
-    query = f"?fieldManager={item.field_manager}{'&force=true' if item.force else ''}"
+    query = f"?fieldManager={write_back.field_manager}{'&force=true' if write_back.force else ''}"
     try:
-        transport.request("APPLY", f"{path}{item.subresource}{query}", body)
+        transport.request("APPLY", f"{path}{write_back.subresource}{query}", body)
     except StatusError as error:
         # The Ingress was deleted or replaced, and the next run writes to its successor. Or another
         # controller has written its address, which stays.

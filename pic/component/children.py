@@ -136,7 +136,7 @@ class Children:
         await self._guard(request.past, declared, request.objects)
         if may_skip and writes_hosts:
             outputs |= await asyncio.to_thread(_observed, context, outside.environment)
-        for failure in kept_resources.failures(context.withheld):
+        for failure in kept_resources.failures(context.deferred):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs
 

@@ -332,15 +332,15 @@ async def looked_up(urn: str) -> Raw:
     request.args.update({"urn": urn})
     monitor = get_monitor()
     try:
-        answer = await asyncio.to_thread(monitor.Invoke, request) if monitor else None
+        response = await asyncio.to_thread(monitor.Invoke, request) if monitor else None
     except grpc.RpcError:
-        answer = None
-    if answer is None or answer.failures:
+        response = None
+    if response is None or response.failures:
         name = urn.rpartition("::")[2]
         raise EngineError(
             f"{name} has failed, so pic changes no host. Fix that resource, and run again"
         )
-    return MessageToDict(getattr(answer, "return"))
+    return MessageToDict(getattr(response, "return"))
 
 
 def _provider(found: Raw) -> str:

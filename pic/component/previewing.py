@@ -8,7 +8,7 @@ from pic.component.given import Object, shape
 from pic.core.json_values import Raw, mapping
 from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
 from pic.model.plan import Snapshot
-from pic.planning.sources import locks
+from pic.planning.sources import credentials
 from pic.run import readers
 from pic.run.readers import DetailReader, Reading
 from pic.settings.kinds import INGRESS, NAMESPACE
@@ -58,7 +58,7 @@ class PreviewReader:
         changed = tuple(it for it in snapshot.ingresses if it.about in refs)
         # The program may also make the Secrets that new or changed sources name.
         secrets = frozenset(
-            locks.needed_secrets(replace(snapshot, ingresses=changed), settings)
+            credentials.needed_secrets(replace(snapshot, ingresses=changed), settings)
             if settings.reads_secrets
             else ()
         )

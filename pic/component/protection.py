@@ -44,7 +44,9 @@ async def register(
     """
     types, _, name = urn.rpartition("::")
     prefix = f"{name}{SEPARATOR}"
-    urns = [f"{types}${of.token}::{prefix}{it.name}" for of in declared for it in of.resources]
+    urns = [
+        f"{types}${group.token}::{prefix}{it.name}" for group in declared for it in group.resources
+    ]
     made = await asyncio.gather(*map(_is_made, urns))
     others = [DependencyResource(it) for it in (*compress(urns, made), *sources)]
     options = pulumi.ResourceOptions(parent=component, depends_on=others)

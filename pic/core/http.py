@@ -2,7 +2,7 @@
 
 Each client brings a `Policy` and words its own errors. No proxy is used and no redirect is followed
 unless the client asks for it, because both show a secret to another host. Whatever keeps an answer
-from arriving whole is raised as `NoAnswerError`.
+from arriving whole is raised as `NoResponseError`.
 """
 
 import base64
@@ -28,7 +28,7 @@ from pic.core.json_values import Raw
 
 Pool: TypeAlias = urllib3.PoolManager
 Headers: TypeAlias = urllib3.HTTPHeaderDict  # a name may repeat
-OpenAnswer: TypeAlias = urllib3.BaseHTTPResponse
+OpenResponse: TypeAlias = urllib3.BaseHTTPResponse
 Dial: TypeAlias = Callable[[str, int, Any], socket.socket]  # takes host, port and timeout
 
 CHUNK = 64 * 1024  # bytes to read at once, at most
@@ -112,7 +112,7 @@ class Response:
         return None, self.content[:LONGEST_QUOTE].decode(errors="replace").strip()
 
 
-class NoAnswerError(Exception):
+class NoResponseError(Exception):
     """No complete answer arrived.
 
     Attributes:
@@ -133,7 +133,7 @@ class NoAnswerError(Exception):
         self.root = error
 
 
-class LimitError(NoAnswerError):
+class LimitError(NoResponseError):
     """An answer exceeds a limit of the policy. Another try would only cost as much again."""
 
 
@@ -262,46 +262,46 @@ def send(connections: Pool, policy: Policy, request: Request) -> Response:
     )
     with _failures():
         while True:
-            answer = _open(connections, policy, request, retries=retries)
+            response = _open(connections, policy, request, retries=retries)
             try:
-                return _complete(answer, policy.largest)
+                return _complete(response, policy.largest)
             except exceptions.HTTPError as error:
-                retries = (answer.retries or retries).increment(request.method, error=error)
+                retries = (response.retries or retries).increment(request.method, error=error)
                 retries.sleep()
 
 
 def follow(ask: Callable[[str], Response], url: str, *, to_any_host: bool) -> Response:
     """Ask for a URL and for each that it redirects to; return a redirect that is not followed."""
-    answer = ask(url)
+    response = ask(url)
     for _ in range(_MOST_REDIRECTS):
-        if not (answer.redirect and "Location" in answer.headers):
+        if not (response.redirect and "Location" in response.headers):
             break
         try:
-            target = urljoin(url, answer.headers["Location"])
+            destination = urljoin(url, response.headers["Location"])
         except ValueError:
             break
-        if not to_any_host and urlsplit(target)[:2] != urlsplit(url)[:2]:
+        if not to_any_host and urlsplit(destination)[:2] != urlsplit(url)[:2]:
             break
-        answer = ask(url := target)
-    return answer
+        response = ask(url := destination)
+    return response
 
 
-def begin(connections: Pool, policy: Policy, request: Request) -> OpenAnswer:
+def begin(connections: Pool, policy: Policy, request: Request) -> OpenResponse:
     """Send a request once, and return its answer before the body. The caller closes it."""
     with _failures():
         return _open(connections, policy, request, retries=False)
 
 
-def next_bytes(answer: OpenAnswer, most: int = CHUNK) -> bytes:
+def next_bytes(response: OpenResponse, most: int = CHUNK) -> bytes:
     """Return more of a body as soon as any has arrived, and nothing at its end."""
     with _failures():
-        return answer.read1(most)
+        return response.read1(most)
 
 
-def finish(answer: OpenAnswer, largest: int) -> Response:
+def finish(response: OpenResponse, largest: int) -> Response:
     """Read the rest of an answer."""
     with _failures():
-        return _complete(answer, largest)
+        return _complete(response, largest)
 
 
 @contextmanager
@@ -309,14 +309,14 @@ def _failures() -> Iterator[None]:
     try:
         yield
     except exceptions.MaxRetryError as error:
-        raise NoAnswerError(error.reason or error) from error
+        raise NoResponseError(error.reason or error) from error
     except (exceptions.HTTPError, OSError) as error:
-        raise NoAnswerError(error) from error
+        raise NoResponseError(error) from error
 
 
 def _open(
     connections: Pool, policy: Policy, request: Request, *, retries: urllib3.Retry | bool
-) -> OpenAnswer:
+) -> OpenResponse:
     token = _policy.set(policy)
     try:
         return connections.urlopen(
@@ -335,13 +335,13 @@ def _open(
         _policy.reset(token)
 
 
-def _complete(answer: OpenAnswer, largest: int) -> Response:
+def _complete(response: OpenResponse, largest: int) -> Response:
     content = io.BytesIO()
-    while content.tell() + (answer.length_remaining or 0) <= largest:
-        if not content.write(answer.read(CHUNK)):
-            return Response(answer.status, answer.headers, content.getvalue())
-    answer.close()
-    answer.release_conn()
+    while content.tell() + (response.length_remaining or 0) <= largest:
+        if not content.write(response.read(CHUNK)):
+            return Response(response.status, response.headers, content.getvalue())
+    response.close()
+    response.release_conn()
     raise TooLargeError(ValueError(f"the answer has more than {largest:,} bytes"))
 
 

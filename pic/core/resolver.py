@@ -19,7 +19,7 @@ def resolve(
     lookup: Callable[..., Sequence[Any]] = socket.getaddrinfo,
 ) -> Mapping[str, frozenset[str]]:
     """Ask for all names at the same time, and return the answers that came in time."""
-    answers: dict[str, frozenset[str]] = {}
+    addresses: dict[str, frozenset[str]] = {}
 
     def ask(name: str) -> None:
         try:
@@ -27,9 +27,9 @@ def resolve(
             found = lookup(f"{name}.", None, type=socket.SOCK_STREAM)
         except OSError as error:
             if error.errno in _NO_ADDRESS:
-                answers[name] = frozenset()
+                addresses[name] = frozenset()
         else:
-            answers[name] = frozenset(address[0] for *_, address in found)
+            addresses[name] = frozenset(address[0] for *_, address in found)
 
     # A lookup cannot be interrupted, and the process would wait for the threads of an executor.
     threads = [threading.Thread(target=ask, args=(name,), daemon=True) for name in names]
@@ -38,4 +38,4 @@ def resolve(
     deadline = time.monotonic() + seconds
     for thread in threads:
         thread.join(max(0.0, deadline - time.monotonic()))
-    return answers.copy()
+    return addresses.copy()

@@ -57,11 +57,11 @@ _VARIABLE = re.compile(
 _LONGEST = 80
 
 
-def enumerated(words: Sequence[str]) -> str:
+def enumerated(phrases: Sequence[str]) -> str:
     """Return at least one word as a part of a sentence, such as "a, b and c"."""
-    if len(words) == 1:
-        return words[0]
-    return f"{', '.join(words[:-1])} and {words[-1]}"
+    if len(phrases) == 1:
+        return phrases[0]
+    return f"{', '.join(phrases[:-1])} and {phrases[-1]}"
 
 
 def duration(seconds: int) -> str:

@@ -93,8 +93,8 @@ class Renderer:
         """Return a command line of pic."""
         # A command with flags is there to be copied, so it must not change another stack.
         names_stack = verb in ("up", "destroy") and arguments
-        words = (self.program, verb, self.stack_flags if names_stack else "", arguments)
-        return " ".join(filter(None, words))
+        parts = (self.program, verb, self.stack_flags if names_stack else "", arguments)
+        return " ".join(filter(None, parts))
 
     def command_for_stack(self, verb: str, arguments: str = "") -> str:
         """Return a command line that names the stack if the user must."""

@@ -106,7 +106,7 @@ def find(state: StackState, context: RunContext) -> Drift:
     if snapshot.records is not None:
         settings = context.settings
         own = (it.own_records(state, snapshot.records, settings) for it in active(settings))
-        records = [record for each in own for record in each]
+        records = [record for target_records in own for record in target_records]
     unread = sorted(silent)
     if is_blind:
         unread.append("the list of private resources")
@@ -179,13 +179,15 @@ def _declared(
             yield DriftedObject(host, resource.key, DriftKind.GOING)
         else:
             declared = owner_of(resource.urn).decode(host, resource, published)
-            locks = (
+            credentials = (
                 FieldChange(
-                    field_paths.of_lock(it), "set by others", declared.spec.access.locks.get(it)
+                    field_paths.of_lock(it),
+                    "set by others",
+                    declared.spec.access.credentials.get(it),
                 )
                 for it in by_hand.get(host, ())
             )
-            if fields := (*live.differences(declared), *locks, *_bypassed(declared, live)):
+            if fields := (*live.differences(declared), *credentials, *_bypassed(declared, live)):
                 yield DriftedObject(host, resource.key, DriftKind.CHANGED, fields)
 
 

@@ -79,9 +79,9 @@ def run(
     """
     # A run is short and frees little memory, so garbage collection only costs time.
     gc.disable()
-    words = processes.command_line()
+    argv = processes.command_line()
     renderer = project_file.find_schedule(Path(), pulumi.get_stack()) or wording.PlainPulumi
-    wording.choose(renderer(stack_flags=selection.stack_flags(words)))
+    wording.choose(renderer(stack_flags=selection.stack_flags(argv)))
     _record_cli(environment)
     hooks = Hooks()
     try:
@@ -93,7 +93,7 @@ def run(
         )
         cluster = resolve()
         transport = listing.connect_to(cluster)
-        operation = selection.operation(words)
+        operation = selection.operation(argv)
         if environment.get(RELEASE) == "1" or operation == "destroy":
             _destroy(config, transport, hooks, environment, new_engine)
         else:
@@ -107,20 +107,20 @@ def run(
                 )
             final = FinalPlan(context, _find_state(new_engine), RunMode.PULUMI)
             bind(EnginePass.deploying(final), hooks)
-            checks = _checks(lambda: cluster.check_unchanged(resolve()), words, environment)
+            checks = _checks(lambda: cluster.check_unchanged(resolve()), argv, environment)
             engine_pass, shown = _for_operation(final, checks)
             declare(engine_pass, hooks, checks, shown)
-            for failure in kept_resources.failures(final.context.withheld):
+            for failure in kept_resources.failures(final.context.deferred):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
 
 
 def _checks(
-    check_cluster: Callable[[], None], words: Sequence[str] | None, environment: Mapping[str, str]
+    check_cluster: Callable[[], None], argv: Sequence[str] | None, environment: Mapping[str, str]
 ) -> Checks:
-    may_skip = selection.may_skip(words, environment)
-    is_refresh = selection.operation(words) == "refresh"
+    may_skip = selection.may_skip(argv, environment)
+    is_refresh = selection.operation(argv) == "refresh"
     return Checks(
         check_cluster,
         plan_view=None if is_refresh else PlanView(may_skip),
@@ -223,7 +223,7 @@ def _prune(settings: Settings, environment: Mapping[str, str]) -> None:
         return
     # Users of Pulumi expect their history to stay. The operator adds an entry every few minutes.
     is_asked = CONFIG.get().get(f"{PROJECT}:keepHistory") is not None
-    is_operator = any(word.startswith(_OPERATOR) for word in processes.command_line() or ())
+    is_operator = any(argument.startswith(_OPERATOR) for argument in processes.command_line() or ())
     if not is_asked and not is_operator:
         return
     backend = location.backend_url(Path.cwd(), environment)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from pic.core.errors import ForgeError, SettingsError
 from pic.core.json_values import mapping
-from pic.forge.http import LARGEST, AnswerTooLargeError, ForgeClient, Json, MissingError
+from pic.forge.http import LARGEST, ForgeClient, Json, MissingError, ResponseTooLargeError
 from pic.forge.interface import (
     LABEL,
     LONGEST_REPORT,
@@ -64,10 +64,10 @@ class GitHub:
     def _scheduled(self, workflow: str) -> Json | None:
         path = f"actions/workflows/{workflow}/runs"
         try:
-            answer = self._api.get(path, event="schedule", status="success", per_page=1)
+            response = self._api.get(path, event="schedule", status="success", per_page=1)
         except MissingError:
             return None
-        runs: list[Json] = answer["workflow_runs"]
+        runs: list[Json] = response["workflow_runs"]
         return runs[0] if runs else None
 
     def share(self, stack: str, snapshot: bytes) -> str:  # noqa: ARG002 - the interface
@@ -193,5 +193,5 @@ def _unpacked(archive: bytes, name: str, limit: int) -> bytes:
     except (zipfile.BadZipFile, zlib.error, KeyError, RuntimeError, EOFError) as error:
         raise ForgeError(f"the artifact has no readable {name}") from error
     if len(content) > limit:
-        raise AnswerTooLargeError(f"{name} has more than {limit:,} bytes")
+        raise ResponseTooLargeError(f"{name} has more than {limit:,} bytes")
     return content

@@ -6,7 +6,7 @@ from functools import partial
 from itertools import islice
 
 from pic.forge.gitlab_snapshots import Snapshots
-from pic.forge.http import AnswerTooLargeError, ForgeClient, Json, MissingError
+from pic.forge.http import ForgeClient, Json, MissingError, ResponseTooLargeError
 from pic.forge.interface import (
     LABEL,
     LONGEST_REPORT,
@@ -62,8 +62,8 @@ class GitLab:
             yield PullRequest(request["iid"], request["sha"])
 
     def _listed(self, **query: str) -> Iterator[Json]:
-        target = self._variable("CI_DEFAULT_BRANCH")
-        return self._api.items(self._requests, target_branch=target, **query)
+        target_branch = self._variable("CI_DEFAULT_BRANCH")
+        return self._api.items(self._requests, target_branch=target_branch, **query)
 
     def report(self, pull: PullRequest, stack: str) -> Report:
         """Return what the newest job for the commit left."""
@@ -74,7 +74,7 @@ class GitLab:
         path = f"{self._project}/jobs/{job['id']}/artifacts/{REPORT}"
         try:
             return Report(self._api.send("GET", path, limit=LONGEST_REPORT), failed_run)
-        except (MissingError, AnswerTooLargeError):
+        except (MissingError, ResponseTooLargeError):
             # A job that the guard failed had a report, and its comment outlasts the artifact.
             expiry = job.get("artifacts_expire_at")
             if expiry and datetime.fromisoformat(expiry) < datetime.now(UTC):

@@ -75,7 +75,7 @@ class Snapshots:
             )
         api = self._api("CI_PROJECT_ID")
         try:
-            answer = api.send("PUT", f"{self._package}?select=package_file", snapshot)
+            response = api.send("PUT", f"{self._package}?select=package_file", snapshot)
         except ForgeError as error:
             return (
                 f"The snapshot is not in the package registry: {error}. {without}. The registry"
@@ -83,15 +83,15 @@ class Snapshots:
             )
         shared = f"The snapshot is in the package {self._name}."
         try:
-            _delete_older(api, answer)
+            _delete_older(api, response)
         except ForgeError as error:
             return f"{shared} Older copies stay, unless a Maintainer owns the schedule: {error}."
         return shared
 
 
-def _delete_older(api: ForgeClient, answer: bytes) -> None:
+def _delete_older(api: ForgeClient, response: bytes) -> None:
     try:
-        upload = json.loads(answer)
+        upload = json.loads(response)
         files = f"packages/{upload['package_id']}/package_files"
         newest = upload["id"]
     except (ValueError, KeyError) as error:

@@ -37,7 +37,7 @@ class RateLimitError(ForgeError):
         self.seconds = seconds
 
 
-class AnswerTooLargeError(ForgeError):
+class ResponseTooLargeError(ForgeError):
     """An answer is larger than pic accepts."""
 
 
@@ -84,17 +84,17 @@ class ForgeClient:
             return http.send(_pool(url), policy, http.Request(method, url, headers, data))
 
         try:
-            answer = http.follow(ask, first, to_any_host=True) if method == "GET" else ask(first)
+            response = http.follow(ask, first, to_any_host=True) if method == "GET" else ask(first)
         except http.TooLargeError as error:
-            raise AnswerTooLargeError(f"{path} has more than {limit:,} bytes") from error
-        except http.NoAnswerError as error:
+            raise ResponseTooLargeError(f"{path} has more than {limit:,} bytes") from error
+        except http.NoResponseError as error:
             raise ForgeError(f"{method} {path}: {error.root}. Run the job again") from error
         except ValueError:
             # Its text would quote the token, or the password of the proxy.
             raise ForgeError(f"{method} {path}: the token or the proxy is malformed") from None
-        if answer.status >= 300:
-            raise _refusal(f"{method} {path}", answer)
-        return answer.content
+        if response.status >= 300:
+            raise _refusal(f"{method} {path}", response)
+        return response.content
 
     def get(self, path: str, **query: object) -> Any:
         """Return an answer in JSON."""
@@ -123,15 +123,15 @@ def _pool(url: str) -> http.Pool:
     return http.pool(context, proxy=f"http://{proxy}" if proxy and "://" not in proxy else proxy)
 
 
-def _refusal(request: str, answer: http.Response) -> ForgeError:
+def _refusal(request: str, response: http.Response) -> ForgeError:
     # GitHub answers 403 for a rate limit as well. Only headers or the message tell it apart.
-    if answer.status in {403, 429}:
-        after, reset = (answer.headers.get(it, "") for it in ("Retry-After", "X-RateLimit-Reset"))
+    if response.status in {403, 429}:
+        after, reset = (response.headers.get(it, "") for it in ("Retry-After", "X-RateLimit-Reset"))
         if after.isdecimal():
             return RateLimitError(request, int(after))
-        if answer.headers.get("X-RateLimit-Remaining") == "0" and reset.isdecimal():
+        if response.headers.get("X-RateLimit-Remaining") == "0" and reset.isdecimal():
             return RateLimitError(request, max(int(reset) - int(time.time()), 0))
-        if answer.status == 429 or b"rate limit" in answer.content[:1_000].lower():
+        if response.status == 429 or b"rate limit" in response.content[:1_000].lower():
             return RateLimitError(request, None)
-    remedy = "Run the job again" if answer.status >= 500 else "Check the token of the job"
-    return _KINDS.get(answer.status, ForgeError)(f"{request}: HTTP {answer.status}. {remedy}")
+    remedy = "Run the job again" if response.status >= 500 else "Check the token of the job"
+    return _KINDS.get(response.status, ForgeError)(f"{request}: HTTP {response.status}. {remedy}")

@@ -17,7 +17,7 @@ UNKNOWN_PORT = 0
 # The scheme that each word of `appProtocol` and of the annotation `backend-scheme` stands for, in
 # lower case. The words below kubernetes.io are those of Kubernetes, and the others those that
 # people write. WebSockets begin as HTTP requests.
-SCHEME_WORDS = {
+SCHEME_ALIASES = {
     **dict.fromkeys(("http", "ws", "kubernetes.io/ws"), "http"),
     **dict.fromkeys(("https", "tls", "ssl", "wss", "kubernetes.io/wss", "grpcs"), "https"),
     # HTTP/2 without TLS, as gRPC uses it. The field `method` of the CRD has no value for it.

@@ -53,9 +53,9 @@ def of_access(key: str) -> str:
     return f"{ACCESS}.{key}"
 
 
-def of_lock(lock: str) -> str:
+def of_lock(credential: str) -> str:
     """Return the path of a password, a PIN code or basic authentication; see `access.LOCKS`."""
-    return of_access(NAMES[lock])
+    return of_access(NAMES[credential])
 
 
 def of_label(label: str) -> str:

@@ -100,7 +100,7 @@ def label_value(text: str) -> str:
 
 
 # For namespaces and the stack, whose few values repeat in the labels of all objects.
-_cached_label_value = lru_cache(maxsize=256)(label_value)
+_make_cached_label_value = lru_cache(maxsize=256)(label_value)
 
 
 def labels(
@@ -113,8 +113,8 @@ def labels(
     """
     return {
         NAME_LABEL: label_value(ingress),
-        NAMESPACE_LABEL: _cached_label_value(namespace),
-        STACK_LABEL: _cached_label_value(stack),
+        NAMESPACE_LABEL: _make_cached_label_value(namespace),
+        STACK_LABEL: _make_cached_label_value(stack),
         **({STACK_ID_LABEL: stack_id} if stack_id else {}),
         UID_LABEL: label_value(uid),
     }

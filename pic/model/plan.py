@@ -82,7 +82,7 @@ class Unreadable:
 
 
 @dataclass(frozen=True, slots=True)
-class Unanswered:
+class UnresponsiveTarget:
     """A target that did not say what it has, and the reason.
 
     Attributes:
@@ -158,7 +158,7 @@ OBJECT = "object"
 # Its property that counts the updates in which the engine alone would see no change.
 REPAIRS = "repairs"
 # Its output with the id of each lock that pic wrote, and its input while it stops being private.
-LOCK_IDS = "lockIds"
+CREDENTIAL_IDS = "lockIds"
 WAS_PRIVATE = "wasPrivate"
 # Its output from the import of what others made until the first update that succeeds.
 UNCLAIMED = "unclaimed"
@@ -318,7 +318,7 @@ class LiveResource(HostOrPort):
         access: Whether pic knows who gets in at all. If not, `spec` has what pic remembers.
         ambiguity: Why a second resource with its host may decide who gets in; empty without one.
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
-        lock_ids: The id of its password, PIN code and basic authentication, by lock.
+        credential_ids: The id of its password, PIN code and basic authentication, by lock.
         former_host: The host that its marker still names, if pic follows its rename to `host`.
         offered: Whether others made it, and `pic:takeOver` names its host.
         refusal: Why pic does not take it over, although `pic:takeOver` names its host; else empty.
@@ -341,7 +341,7 @@ class LiveResource(HostOrPort):
     access: Knowledge = Knowledge()
     ambiguity: str = ""
     pangolin_id: ResourceId = NO_ID
-    lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
+    credential_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     offered: bool = False
     refusal: str = ""
     headers: HeaderNames = NO_HEADERS
@@ -431,12 +431,12 @@ class LiveResource(HostOrPort):
         return self.pangolin_id or self.key
 
 
-def _without_crd_defaults(target: Backend) -> Backend:
+def _without_crd_defaults(backend: Backend) -> Backend:
     """Return a live backend as a plan has it: without priority and match if it has no path."""
     # The CRD sets a default priority on every target, also on the one of the whole host.
-    if target.path is None:
-        return replace(target, priority=None, match=None)
-    return target
+    if backend.path is None:
+        return replace(backend, priority=None, match=None)
+    return backend
 
 
 class Family(StrEnum):
@@ -549,7 +549,7 @@ class Snapshot:
     live: tuple[LiveResource, ...] = ()
     schema: Schema = CURRENT_CRD
     records: tuple[LiveRecord, ...] | None = None
-    unread: Mapping[str, Unanswered] = field(default_factory=dict)
+    unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
     registers: Mapping[str, Register] | None = None
     now: str = ""
     state: StateMemory | None = None
@@ -597,12 +597,12 @@ class Snapshot:
         return (*self.unreadable, *self.unchosen_unreadable)
 
     @property
-    def hosts_unread(self) -> Unanswered | None:
+    def hosts_unread(self) -> UnresponsiveTarget | None:
         """Why the live hosts are unknown; None if they were read, or not asked for."""
         return next((why for name, why in self.unread.items() if name != PIHOLE), None)
 
     @property
-    def records_unread(self) -> Unanswered | None:
+    def records_unread(self) -> UnresponsiveTarget | None:
         """Why the live DNS records are unknown; None if they were read, or not asked for."""
         return self.unread.get(PIHOLE)
 

@@ -15,7 +15,7 @@ from functools import lru_cache
 from ipaddress import ip_network
 from typing import Any
 
-from pic.model.access import ALLOW, DENY, LOCKS, PASS, Access, AccessRule
+from pic.model.access import ALLOW, CREDENTIALS, DENY, PASS, Access, AccessRule
 
 # In place of an `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
@@ -47,12 +47,12 @@ class Part(StrEnum):
 SWITCHES = frozenset({Part.ENABLED, Part.BLOCKED, Part.PRIVATE, Part.SSO})
 MEMBERS = (Part.ROLES, Part.USERS)
 # The login methods with a secret value.
-SECRETS = tuple(map(Part, LOCKS))
+SECRETS = tuple(map(Part, CREDENTIALS))
 LOGINS = frozenset({Part.SSO, *MEMBERS, Part.EMAILS, *SECRETS})
 # A declaration sets these only if an annotation names them.
 OPTIONAL = (Part.RULES, *MEMBERS, Part.EMAILS, *SECRETS)
 # What reports call the parts that list or count something.
-WORDS = {
+PART_LABELS = {
     Part.ROLES: "roles",
     Part.USERS: "users",
     Part.EMAILS: "whitelist",
@@ -128,7 +128,7 @@ class AccessPolicy:
     unseen_login: bool = False
 
     @property
-    def locks(self) -> dict[Part, str]:
+    def credentials(self) -> dict[Part, str]:
         """The login methods with a secret value that it has, each with its stamp."""
         return {part: stamp for part in SECRETS if (stamp := getattr(self, part)) is not None}
 

@@ -98,7 +98,7 @@ class BaseDomain:
 
 
 @dataclass(frozen=True, slots=True)
-class PublicTarget:
+class PublicBackend:
     """What the list says of a target.
 
     Attributes:
@@ -138,11 +138,11 @@ class PublicResource(HostOrPort):
         sso: The login that the proxy uses; None if the list does not say it.
         whitelist: The same for the list of emails.
         domain_id: The id of its base domain; empty if that does not exist any more.
-        locks: Which of `access.LOCKS` it has.
+        credentials: Which of `access.LOCKS` it has.
         ssl: Whether it is served over HTTPS.
         http: Whether it carries HTTP, and not SSH or the like.
         sites: Those of its targets; they confirm what pic remembers, and no snapshot file has them.
-        lock_ids: The id of each of `locks`, which changes with its value; in no file either.
+        credential_ids: The id of each of `locks`, which changes with its value; in no file either.
         certificate: Whether visitors need a client certificate.
         blocked: Whether a private resource is blocked; None for a public one, or if unknown.
         scheme: How a private resource reaches its backend; no snapshot file has it.
@@ -154,14 +154,14 @@ class PublicResource(HostOrPort):
     host: str
     enabled: bool = True
     sso: bool | None = True
-    targets: tuple[PublicTarget, ...] = ()
+    targets: tuple[PublicBackend, ...] = ()
     whitelist: bool | None = False
     domain_id: str = ""
-    locks: frozenset[str] = frozenset()
+    credentials: frozenset[str] = frozenset()
     ssl: bool = True
     http: bool = True
     sites: tuple[ListedSite, ...] = field(default=(), compare=False)
-    lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
+    credential_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     certificate: bool = False
     blocked: bool | None = None
     scheme: str = ""
@@ -281,7 +281,7 @@ class Published:
         resources: All that have a host, ours or not.
         readings: What was read of single resources, by their id.
         members: Who can be named; None if no Ingress names anyone, so that it was not read.
-        resource_word: What this version of Pangolin calls a resource in the URL paths of its API.
+        resource_segment: What this version of Pangolin calls a resource in the URL paths of its API.
         deep_read: When a deployment last read all of ours on their own; empty if unknown.
         due: Whether it is time to read all of ours on their own.
         private_asked: Whether pic has asked for the list of private resources too.
@@ -304,7 +304,7 @@ class Published:
     resources: tuple[PublicResource, ...] = ()
     readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
     members: Members | None = None
-    resource_word: str = ""
+    resource_segment: str = ""
     deep_read: str = ""
     due: bool = False
     private_asked: bool = False
@@ -348,7 +348,7 @@ class Known:
     """What pic remembers of an organisation.
 
     Attributes:
-        url: The Integration API, as in `Published`, like `org` and `resource_word`.
+        url: The Integration API, as in `Published`, like `org` and `resource_segment`.
         stack_id: `pic:stackId` of the stack that remembers it.
         read: When pic last read all of its resources on their own, in RFC 3339.
     """
@@ -356,5 +356,5 @@ class Known:
     url: str
     org: str
     stack_id: str
-    resource_word: str
+    resource_segment: str
     read: str

@@ -20,7 +20,7 @@ class Level(StrEnum):
     WARNING = "Warning"
 
 
-class Fate(StrEnum):
+class ReasonOutcome(StrEnum):
     """What happens to a live object when this reason takes away the last usable path of its host.
 
     HELD means that it is declared again as it is. NONE means that the reason takes no path away.
@@ -37,7 +37,7 @@ class Advice:
 
     cause: str
     remedy_text: wording.Text
-    fate: Fate = Fate.NONE
+    outcome: ReasonOutcome = ReasonOutcome.NONE
 
     @property
     def remedy(self) -> str:
@@ -46,10 +46,10 @@ class Advice:
 
 
 def _warning(
-    name: str, cause: str, remedy: wording.Text, fate: Fate = Fate.NONE
+    name: str, cause: str, remedy: wording.Text, outcome: ReasonOutcome = ReasonOutcome.NONE
 ) -> tuple[str, Level, Advice]:
     """Declare a reason whose notices are warnings."""
-    return name, Level.WARNING, Advice(cause, remedy, fate)
+    return name, Level.WARNING, Advice(cause, remedy, outcome)
 
 
 def _normal(name: str, cause: str, remedy: wording.Text) -> tuple[str, Level, Advice]:
@@ -149,7 +149,7 @@ class Reason(StrEnum):
         " needs a subdomain, such as www.example.com.",
         "Use a subdomain, verify a shorter base domain in the organisation, or upgrade the "
         "Pangolin operator.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     API_HOST_PUBLISHED = _warning(
         "ApiHostPublished",
@@ -158,7 +158,7 @@ class Reason(StrEnum):
         " ends when pic's register forgets the host.",
         "Delete the resource in the dashboard of Pangolin if it is still there. Then create a new "
         "API key, and delete the old one.",
-        Fate.DELETED,
+        ReasonOutcome.DELETED,
     )
     APP_PROTOCOL_IGNORED = _normal(
         "AppProtocolIgnored",
@@ -180,14 +180,14 @@ class Reason(StrEnum):
         "A path of the Ingress names no usable port of its Service.",
         "Use a port that the Service has. A headless Service needs a numeric targetPort. If pic"
         " reads manifest files, add the Service to those files, or name the port by its number.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     BACKEND_NOT_FOUND = _warning(
         "BackendNotFound",
         "The Service of a path does not exist.",
         "Create the Service, or correct its name. If a new host has other paths that work, pic"
         " exposes it with those.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     BEING_DELETED = _normal(
         "BeingDeleted",
@@ -220,7 +220,7 @@ class Reason(StrEnum):
         "DomainNotVerified",
         "The Pangolin organisation has no verified domain that covers the host.",
         "Verify the domain in Pangolin, or use a host below a verified domain.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     DUPLICATE_KEY = _warning(
         "DuplicateKey",
@@ -254,7 +254,7 @@ class Reason(StrEnum):
             "Use a Service with a selector, or list the address and the port in"
             f" {wording.setting('addressPolicy')}."
         ),
-        Fate.DELETED,
+        ReasonOutcome.DELETED,
     )
     FILES_EXCLUDED = _normal(
         "FilesExcluded",
@@ -299,7 +299,7 @@ class Reason(StrEnum):
             "If the change is intended, ask the platform team to approve it."
             f" {wording.command('status')} shows the command. Otherwise change the Ingress back."
         ),
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     HELD_BY_FINALIZER = _normal(
         "HeldByFinalizer",
@@ -324,7 +324,7 @@ class Reason(StrEnum):
             " approve it. Another stack gives up a host only when it runs. If that stack will"
             f" never run again, see {wording.command('help')} state#an-abandoned-stack."
         ),
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     CREATED_TWICE = _warning(
         "CreatedTwice",
@@ -345,7 +345,7 @@ class Reason(StrEnum):
         "The setting pic:hostPolicy does not allow the host in this namespace. Or the Ingress"
         " asks for the host name of Pangolin's API, which pic never exposes.",
         "Use another host.",
-        Fate.DELETED,
+        ReasonOutcome.DELETED,
     )
     HOST_SHARED = _normal(
         "HostShared",
@@ -359,27 +359,27 @@ class Reason(StrEnum):
         "An annotation has a value that pic does not accept.",
         "Correct the value. The message says what is allowed. pic treats an invalid value of sso"
         " or block-access as true, so the host gets the login or the block.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     INVALID_HOST = _warning(
         "InvalidHost",
         "The host is not a public host name. For example, it is a wildcard or an IP address, or "
         "it has a port.",
         "Write a full host name. Other hosts of the Ingress are exposed.",
-        Fate.DELETED,
+        ReasonOutcome.DELETED,
     )
     INVALID_OBJECT = _warning(
         "InvalidObject",
         "A field of the object has the wrong form, such as a text where Kubernetes expects a list.",
         "Correct the field that the message names. Other objects are not affected.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     INVALID_PATH = _warning(
         "InvalidPath",
         "Pangolin cannot use a path of the Ingress. The path contains an unsafe character, or is"
         " not a valid regular expression.",
         "Correct the path. Other paths of the host are exposed.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     INVALID_TARGET_IP = _warning(
         "InvalidTargetIP",
@@ -389,7 +389,7 @@ class Reason(StrEnum):
             "Set or correct the annotation pihole.io/target-ip, or the setting"
             f" {wording.setting('piholeTargetIp')}."
         ),
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     IPV6_UNSUPPORTED = _warning(
         "IPv6Unsupported",
@@ -434,7 +434,7 @@ class Reason(StrEnum):
             f"Add the namespace to {wording.setting('namespaces')}. To remove the host, approve"
             f" that change. {wording.command('status')} shows the command."
         ),
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     LOGIN_SKIPPED = _warning(
         "LoginSkipped",
@@ -511,7 +511,7 @@ class Reason(StrEnum):
         "NoPaths",
         "A rule has no paths and the Ingress has no default backend.",
         "Add a path to the rule, or a default backend to the Ingress.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     NO_RULES = _warning(
         "NoRules",
@@ -546,7 +546,7 @@ class Reason(StrEnum):
         "OrganizationNotFound",
         "The PangolinTunnel of the host names a PangolinOrganization that does not exist.",
         "Create the PangolinOrganization, or correct organizationRef in the PangolinTunnel.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     PATHS_MAY_MIX = _warning(
         "PathsMayMix",
@@ -602,7 +602,7 @@ class Reason(StrEnum):
         "The setting pic:portPolicy does not allow this namespace to open the TCP or UDP port. A"
         " port has no login, so by default no namespace may open one.",
         "Use a port that the policy allows, or ask the platform team to extend the policy.",
-        Fate.DELETED,
+        ReasonOutcome.DELETED,
     )
     PROXY_LOGIN_LOST = _warning(
         "ProxyLoginLost",
@@ -626,7 +626,7 @@ class Reason(StrEnum):
         " does not support sso-roles, and a TCP port cannot have a login. If the host is already"
         " public, pic blocks it until it can set the protection.",
         "Do what the message says. pic does not expose a new host without its protection.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     RECORD_CONFLICT = _warning(
         "RecordConflict",
@@ -688,7 +688,7 @@ class Reason(StrEnum):
         "A rule of the HTTPRoute uses a Service of another namespace, and no ReferenceGrant"
         " allows it.",
         "Create a ReferenceGrant in the namespace of the Service, or remove the rule.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     REGISTER_BEGUN = _normal(
         "RegisterBegun",
@@ -703,7 +703,7 @@ class Reason(StrEnum):
         " use the most room first.",
         "Shorten the lists of rules, roles and users in the namespace, remove hosts, or divide"
         " the namespaces among several stacks. A removed host frees its room when pic forgets it.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     REGISTER_MISSING = _warning(
         "RegisterMissing",
@@ -726,7 +726,7 @@ class Reason(StrEnum):
         "ResourceBackend",
         "The backend of the path is not a Service.",
         "Use a Service as the backend. Other paths of the host are exposed.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     RESOURCE_TAKEN_OVER = _normal(
         "ResourceTakenOver",
@@ -744,7 +744,7 @@ class Reason(StrEnum):
         "The HTTPRoute names a Gateway of pic:gateways, but no listener of that Gateway serves"
         " its host now.",
         "The message says why the Gateway does not admit the route. See docs/gateway-api.md.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     ROUTE_UNSUPPORTED = _warning(
         "RouteUnsupported",
@@ -754,7 +754,7 @@ class Reason(StrEnum):
             "Change the field that the message names. Or set target: gateway in"
             f" {wording.setting('gateways')}, so that the Gateway applies the rules."
         ),
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     RULE_CONFLICT = _warning(
         "RuleConflict",
@@ -795,7 +795,7 @@ class Reason(StrEnum):
         " the Secret is usable.",
         "Correct what the message names. Until then a new host is not exposed, and an existing"
         " host keeps its current login. A host that would be public is blocked.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     SETTING_CHANGED = _normal(
         "SettingChanged",
@@ -896,7 +896,7 @@ class Reason(StrEnum):
             f" the PangolinTunnel, or name its namespace in {wording.setting('tunnelNamespace')}"
             f" or {wording.setting('tunnelNamespaces')}."
         ),
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     TUNNEL_NOT_READY = _normal(
         "TunnelNotReady",
@@ -932,7 +932,7 @@ class Reason(StrEnum):
         " cannot forward that.",
         "Offer HTTP or HTTPS on a port, or set the annotation"
         " pangolin.ingress.k8s.io/backend-scheme to http or https.",
-        Fate.HELD,
+        ReasonOutcome.HELD,
     )
     UNTRACKED_ORPHAN = _warning(
         "UntrackedOrphan",

@@ -261,7 +261,7 @@ class HostEntry(HostOrPort):
         return () if INFERRED in self.held else (self.namespace,)
 
     @property
-    def owners_in_words(self) -> str:
+    def owners_text(self) -> str:
         """The host's owners as a report names them, such as "blog and shop"."""
         return " and ".join(self.tenants) or self.namespace or "an unknown namespace"
 

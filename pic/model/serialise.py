@@ -20,14 +20,14 @@ Json = dict[str, object]
 PLAN_VERSION = 1
 _ABSENT: tuple[object, ...] = (None, {}, [])
 # As `json.dumps` with sorted keys, which makes a new encoder for each call.
-canonical = json.JSONEncoder(sort_keys=True, check_circular=False).encode
+encode_canonical = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 
 
 def spec(value: Spec) -> Json:
     """Return `.spec` of a PangolinResource, exactly as pic sends it."""
     http = value.http
-    targets = [target(entry) for entry in value.targets]
-    first_target = targets[0] if targets else None
+    backends = [target(backend) for backend in value.targets]
+    first_backend = backends[0] if backends else None
     tunnel = None
     if value.tunnel is not None:
         tunnel = present({"name": value.tunnel.name, "namespace": value.tunnel.namespace})
@@ -47,8 +47,8 @@ def spec(value: Spec) -> Json:
                 }
             ),
             # An object has one of these two fields, and `present` drops the other.
-            "target": first_target if value.single else None,
-            "targets": None if value.single else targets,
+            "target": first_backend if value.single else None,
+            "targets": None if value.single else backends,
             "access": access.as_json(value.access.in_force),
         }
     )
@@ -165,9 +165,15 @@ def notice(value: Notice) -> Json:
 Order = tuple[int, str, str, str, int]
 
 
-def order(target: Backend) -> Order:
+def order(backend: Backend) -> Order:
     """Sort by descending priority, then by path; the target of the whole host comes last."""
-    return -(target.priority or 0), target.path or "", target.match or "", target.ip, target.port
+    return (
+        -(backend.priority or 0),
+        backend.path or "",
+        backend.match or "",
+        backend.ip,
+        backend.port,
+    )
 
 
 # Pangolin's list of resources shows only the addresses of targets, and nothing of `Access`. So the
@@ -189,7 +195,7 @@ def spec_hash(spec: Spec) -> str:
     content = list(map(target, sorted(spec.targets, key=order)))
     if stored_access := access.as_stored(spec.access.in_force):
         content.append(stored_access)
-    digest = hashlib.sha256(canonical(content).encode()).hexdigest()
+    digest = hashlib.sha256(encode_canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
 
 

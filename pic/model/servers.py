@@ -22,7 +22,7 @@ class Server(StrEnum):
     BACKEND = "backend"
 
     @property
-    def words(self) -> str:
+    def label(self) -> str:
         """The name of the server in a message."""
         match self:
             case Server.PANGOLIN:

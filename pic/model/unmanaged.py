@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from pic.core.json_values import Raw, integer, sequence, text
-from pic.model.access import LOCKS, AccessRule, rule
-from pic.model.policy import OPEN, SECRETS, WORDS, AccessPolicy, Part
+from pic.model.access import CREDENTIALS, AccessRule, rule
+from pic.model.policy import OPEN, PART_LABELS, SECRETS, AccessPolicy, Part
 
 # A longer list of rules counts as unknown, and a longer whitelist is cut, so that nobody can fill
 # the register from the dashboard.
@@ -30,7 +30,9 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
         return OPEN
     unmanaged = {part for part in (Part.RULES, Part.EMAILS, *SECRETS) if part not in own.managed}
     # An empty value says that the lock exists, and that pic has not set it from a Secret.
-    locks: dict[str, Any] = {part.value: "" for part in found.locks if part in unmanaged}
+    credentials: dict[str, Any] = {
+        part.value: "" for part in found.credentials if part in unmanaged
+    }
     emails = None
     if Part.EMAILS in unmanaged and found.emails is not None:
         emails = found.emails[:MOST]
@@ -47,7 +49,7 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
         certificate=found.certificate,
         shared=found.shared,
         unknown=unknown,
-        **locks,
+        **credentials,
     )
     return OPEN if kept == OPEN else kept
 
@@ -56,14 +58,14 @@ def in_words(policy: AccessPolicy) -> Iterator[str]:
     """Yield each protection of a policy without its value, such as "its share links (2)"."""
     if policy.sso:
         yield "its login (sso)"
-    for lock in policy.locks:
-        yield f"its {LOCKS[lock]}"
+    for credential in policy.credentials:
+        yield f"its {CREDENTIALS[credential]}"
     if policy.certificate:
         yield "its requirement of a client certificate"
-    for part, word in WORDS.items():
+    for part, label in PART_LABELS.items():
         if values := getattr(policy, part):
             count = values if isinstance(values, int) else len(values)
-            yield f"its {word} ({count})"
+            yield f"its {label} ({count})"
 
 
 def as_json(policy: AccessPolicy) -> dict[str, object]:
@@ -74,7 +76,7 @@ def as_json(policy: AccessPolicy) -> dict[str, object]:
         "disabled": not policy.enabled,
         "block": policy.blocked,
         "login": policy.sso,
-        "locks": [part.value for part in policy.locks],
+        "locks": [part.value for part in policy.credentials],
         "rules": [it.written for it in policy.rules],
         "unreadRules": bool(policy.unread(Part.RULES)),
         "certificate": policy.certificate,
@@ -95,8 +97,8 @@ def from_json(value: Raw) -> AccessPolicy:
     """
     if not value:
         return OPEN
-    lock_names = sequence(value.get("locks"), "locks")
-    locks: dict[str, Any] = {part.value: "" for part in SECRETS if part in lock_names}
+    credential_names = sequence(value.get("locks"), "locks")
+    credentials: dict[str, Any] = {part.value: "" for part in SECRETS if part in credential_names}
     emails = tuple(map(text, sequence(value.get("whitelist"), "whitelist")))
     return AccessPolicy(
         enabled=value.get("disabled") is not True,
@@ -107,5 +109,5 @@ def from_json(value: Raw) -> AccessPolicy:
         certificate=value.get("certificate") is True,
         shared=integer(value.get("sharedPolicy")) or 0,
         unknown={Part.RULES: UNREAD} if value.get("unreadRules") is True else {},
-        **locks,
+        **credentials,
     )

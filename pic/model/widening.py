@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 
 from pic.model import rule_lists, rule_proof
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part, drop_origin_rules
 
 # Values of `Widening.token`. Digests are made of such tokens, so no token may ever change.
@@ -79,7 +79,7 @@ def _may_add_sso(widening: Widening, before: AccessPolicy, wanted: AccessPolicy)
     a widening of its own, which does need an approval.
     """
     names_members = bool(wanted.roles or wanted.users)
-    if before.locks:
+    if before.credentials:
         return names_members and wanted.private
     # The old login is a whitelist alone. Ingresses whose whitelists share no address fall back on
     # a login for administrators. The remark says that pic could not read the roles or the users.
@@ -119,11 +119,17 @@ def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widenin
     """Yield each new way to pass an existing login. Any one method lets a visitor in."""
     if not before.has_login:
         return  # Whoever passes the new login also got in without one.
-    for lock, stamp in after.locks.items():
-        if lock not in before.locks:
-            yield Widening(lock, f"{LOCKS[lock]} added", way_in=LOCKS[lock])
-        elif stamp and not before.locks[lock]:
-            yield Widening(lock, f"{LOCKS[lock]} replaced", remark="pic did not set the old one")
+    for credential, stamp in after.credentials.items():
+        if credential not in before.credentials:
+            yield Widening(
+                credential, f"{CREDENTIALS[credential]} added", way_in=CREDENTIALS[credential]
+            )
+        elif stamp and not before.credentials[credential]:
+            yield Widening(
+                credential,
+                f"{CREDENTIALS[credential]} replaced",
+                remark="pic did not set the old one",
+            )
     if after.sso and not before.sso:
         why_unread = after.unread(Part.ROLES) or after.unread(Part.USERS)
         yield Widening(Part.SSO, SSO_ADDED, remark=why_unread, way_in="sso")
@@ -204,7 +210,7 @@ def _can_be_private(policy: AccessPolicy) -> bool:
     A private host, which only Pangolin's VPN clients reach, admits by roles and users alone. A host
     that needs anything else has to stay on the internet.
     """
-    has_other_login = policy.emails is not None or policy.locks
+    has_other_login = policy.emails is not None or policy.credentials
     has_other_protection = policy.rules or policy.certificate or policy.shared
     return policy.sso and not has_other_login and not has_other_protection
 

@@ -34,13 +34,13 @@ class Writes:
         unconfirmed: The hosts whose last write no run has seen complete. Each has an empty value
             for the parts of its access that this write removes.
         is_all: Whether those hosts were too many to name, so that every host counts as unconfirmed.
-        lock_ids: The id of each lock as pic wrote it, by the id of its resource.
+        credential_ids: The id of each lock as pic wrote it, by the id of its resource.
         is_stored: Whether the cluster has all of this; if not, some of it is from the state.
     """
 
     unconfirmed: Mapping[str, Access] = field(default_factory=dict)
     is_all: bool = False
-    lock_ids: Mapping[ResourceId, Mapping[str, int]] = field(default_factory=dict)
+    credential_ids: Mapping[ResourceId, Mapping[str, int]] = field(default_factory=dict)
     is_stored: bool = True
 
     def with_failed(self, names: Iterable[str]) -> "Writes":

@@ -7,12 +7,12 @@ from pic.package.provider import PackageServicer
 from pic.targets.base import serving
 
 
-def main(words: Sequence[str]) -> None:
+def main(argv: Sequence[str]) -> None:
     """Serve until the engine ends. It passes its own address, and flags for its log."""
     parser = argparse.ArgumentParser(description="Pulumi starts this plugin by itself.")
     parser.add_argument("engine")
     parser.add_argument("--tracing")
-    engine = parser.parse_known_args(words)[0].engine
+    engine = parser.parse_known_args(argv)[0].engine
     serving.run_servicer(PackageServicer(serving.installed_version(), engine), _nothing_to_cancel)
 
 

@@ -11,7 +11,7 @@ if __name__ == "__main__":
 from pic.core import pod_wording, wording
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import ApiServer, Client, connect
-from pic.targets.pangolin_api.client.model import LockValue
+from pic.targets.pangolin_api.client.model import CredentialValue
 from pic.targets.pangolin_api.provider.operations import ReadSecret
 from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, PangolinProvider
 
@@ -34,9 +34,9 @@ def opener(environment: Mapping[str, str]) -> OpenSecrets:
 
         secrets = Secrets(kubeconfig, context, environment)
 
-        def read(lock: str, stamp: str) -> LockValue:
-            login = secrets(lock, stamp)
-            return LockValue(login.value, login.user)
+        def read(credential: str, stamp: str) -> CredentialValue:
+            login = secrets(credential, stamp)
+            return CredentialValue(login.value, login.user)
 
         return read
 

@@ -27,14 +27,14 @@ class Secrets:
         self._lock = Lock()
         self._transport: connection.Transport | None = None
 
-    def __call__(self, lock: str, stamp: str) -> secrets.Login:
+    def __call__(self, credential: str, stamp: str) -> secrets.Login:
         """Return the value of exactly this version. Its uid also proves the cluster.
 
         Raises:
             PangolinError: It cannot be read.
         """
         try:
-            return secrets.login(self._connected(), Stamp.of(stamp), lock)
+            return secrets.login(self._connected(), Stamp.of(stamp), credential)
         except PicError as error:
             # The client would try a passing failure again, and a stamp never comes back.
             raise PangolinError(str(error), kind=FailureClass.INVALID) from None

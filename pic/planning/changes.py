@@ -122,8 +122,8 @@ def _record_updates(
                 break
 
 
-_FIELDS_EXCEPT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
-_TARGET_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
+_FIELDS_EXCEPT_BACKENDS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
+_BACKEND_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
 
 
 def _written_path(backend: Backend) -> str:
@@ -183,16 +183,16 @@ def agree(planned: Spec, live: Spec) -> bool:
     This is a fast check for unchanged hosts. After False, the caller compares field by field.
     """
     return (
-        _FIELDS_EXCEPT_TARGETS(planned) == _FIELDS_EXCEPT_TARGETS(live)
+        _FIELDS_EXCEPT_BACKENDS(planned) == _FIELDS_EXCEPT_BACKENDS(live)
         and len(planned.targets) == len(live.targets)
-        and all(map(_target_agrees, planned.targets, live.targets))
+        and all(map(_backend_agrees, planned.targets, live.targets))
     )
 
 
-def _target_agrees(planned: Backend, live: Backend) -> bool:
+def _backend_agrees(planned: Backend, live: Backend) -> bool:
     """Say whether a live target has the planned path, and every other value that the plan sets."""
     # The CRD fills in defaults, such as the priority of a target of the whole host.
-    for new, old in zip(_TARGET_FIELDS(planned), _TARGET_FIELDS(live), strict=True):
+    for new, old in zip(_BACKEND_FIELDS(planned), _BACKEND_FIELDS(live), strict=True):
         if new is not None and new != old:
             return False
     return planned.path == live.path
@@ -577,14 +577,16 @@ def _updates(
         if live is None:
             continue
         fields = list(live.differences(resource))
-        if live.policy.locks:
+        if live.policy.credentials:
             # Pangolin never shows a password, a PIN or a basic login, so pic writes one again that
             # may not be the one that it has set.
-            for lock, why in unconfirmed_writes.unverified_locks(resource, live, memory):
-                path = field_paths.of_lock(lock)
+            for credential, why in unconfirmed_writes.unverified_locks(resource, live, memory):
+                path = field_paths.of_lock(credential)
                 if all(it.path != path for it in fields):
                     # The old value is unknown, so the reason for the doubt stands in its place.
-                    fields.append(FieldChange(path, why, resource.spec.access.locks[lock]))
+                    fields.append(
+                        FieldChange(path, why, resource.spec.access.credentials[credential])
+                    )
         if fields:
             yield Update(resource, live, tuple(fields))
 

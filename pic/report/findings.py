@@ -43,7 +43,7 @@ class Finding:
     """
 
     name: str
-    verdict: CheckStatus
+    result: CheckStatus
     message: str
     remedy: str = ""
     exit_code: int = 0
@@ -59,12 +59,12 @@ class Finding:
     @property
     def level(self) -> str:
         """The word that the user sees: `warn`, or else the verdict."""
-        return WARN if self.is_warning else self.verdict.value
+        return WARN if self.is_warning else self.result.value
 
     @property
     def is_failure(self) -> bool:
         """Whether the check failed."""
-        return self.verdict is CheckStatus.FAIL
+        return self.result is CheckStatus.FAIL
 
 
 def passed(name: str, message: str, advice: str = "") -> Finding:
@@ -148,16 +148,16 @@ def _counts(findings: Sequence[Finding]) -> str:
 
 def as_json(findings: Sequence[Finding]) -> str:
     """Return the findings and their counts as JSON; `version` changes when readers have to."""
-    counts = Counter(finding.verdict for finding in findings)
+    counts = Counter(finding.result for finding in findings)
     checks = [
         {
             "name": finding.name,
-            "verdict": finding.verdict.value,
+            "verdict": finding.result.value,
             "level": finding.level,
             "message": finding.message,
             "remedy": finding.remedy,
         }
         for finding in findings
     ]
-    totals = {verdict.value: counts[verdict] for verdict in CheckStatus}
+    totals = {result.value: counts[result] for result in CheckStatus}
     return json_text({"version": VERSION, "counts": totals, "checks": checks})

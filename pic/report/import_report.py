@@ -37,7 +37,7 @@ _FLAG_WIDTH = 40
 # The settings that grow with the organisation, and whose readers take line breaks.
 _LISTS = ("takeOver", "hostPolicy", "portPolicy", "addressPolicy", "controllers", "gateways")
 # How many targets of a resource its one line shows.
-_MOST_TARGETS = 2
+_MOST_BACKENDS = 2
 _DO_NOT_DELETE = (
     "Never run kubectl delete -f with this file. It would delete the objects that are marked as",
     "your own, and take every moved host offline. To go back, see",
@@ -62,7 +62,7 @@ class Movability(StrEnum):
 
 
 # The words beside a host, and those after a count in the first line.
-_WORDS = {
+_LABELS = {
     Flaw.OPEN: ("OPEN: every visitor skips its login", "open despite a login"),
     Flaw.FORGOTTEN: ("FORGOTTEN: its Service is gone", "forgotten"),
     Flaw.SKIPPED: ("some requests skip its login", "with a login that some requests skip"),
@@ -139,8 +139,12 @@ class Import:
 
 def verdict(found: Import) -> str:
     """Return the first line of the report."""
-    counts = Counter(word for it in found.resources for word in (*it.flaws, it.outcome))
-    parts = [f"{counts[word]} {counted}" for word, (_, counted) in _WORDS.items() if counts[word]]
+    counts = Counter(category for it in found.resources for category in (*it.flaws, it.outcome))
+    parts = [
+        f"{counts[category]} {counted}"
+        for category, (_, counted) in _LABELS.items()
+        if counts[category]
+    ]
     if partly := sum(it.partly_read for it in found.resources):
         parts.append(f"{partly} with parts not read")
     parts += [f"{part} not read" for part in found.unread]
@@ -204,15 +208,15 @@ def _table(entries: Sequence[Entry]) -> Iterator[str]:
 
 def _summary(entry: Entry) -> str:
     """Return the first targets of a resource, and what a move would store differently."""
-    targets = [it for it in entry.leads_to if not it.startswith("then ")]
-    shown = ", ".join(targets[:_MOST_TARGETS])
-    if len(targets) > _MOST_TARGETS:
-        shown += f", and {len(targets) - _MOST_TARGETS} more"
+    backends = [it for it in entry.leads_to if not it.startswith("then ")]
+    shown = ", ".join(backends[:_MOST_BACKENDS])
+    if len(backends) > _MOST_BACKENDS:
+        shown += f", and {len(backends) - _MOST_BACKENDS} more"
     return "; ".join((shown, *entry.changes))
 
 
 def _said(entry: Entry) -> str:
-    return "; ".join(_WORDS[it][0] for it in (*entry.flaws, entry.outcome))
+    return "; ".join(_LABELS[it][0] for it in (*entry.flaws, entry.outcome))
 
 
 def _order(entry: Entry) -> tuple[int, str]:
@@ -290,14 +294,14 @@ def next_steps(
     return list(map(visible, lines))
 
 
-def _continued(words: Iterable[str]) -> list[str]:
+def _continued(arguments: Iterable[str]) -> list[str]:
     """Return a command in lines that a shell joins again. A flag stays beside its value."""
     lines = [" "]
-    for word in words:
-        if word.startswith("--") and len(lines[-1]) > _WIDTH - _FLAG_WIDTH:
+    for argument in arguments:
+        if argument.startswith("--") and len(lines[-1]) > _WIDTH - _FLAG_WIDTH:
             lines[-1] += " \\"
             lines.append("   ")
-        lines[-1] += f" {word}"
+        lines[-1] += f" {argument}"
     return lines
 
 

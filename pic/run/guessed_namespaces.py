@@ -157,4 +157,6 @@ def _find_shown_sources(context: RunContext, base: Plan) -> set[Ref]:
     hosts = {host.host for host in classify(context.changes) if host.action is not Action.KEEP}
     hosts.update(held.host for held in context.changes.held)
     sources = (*base.sources, *context.plan.sources)
-    return {source.about for source in sources if any(fate.host in hosts for fate in source.hosts)}
+    return {
+        source.about for source in sources if any(outcome.host in hosts for outcome in source.hosts)
+    }

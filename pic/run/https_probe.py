@@ -98,10 +98,10 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in in_namespace}
     to_probe = rows_to_probe(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        answers = pool.map(ask, [row.host for row in to_probe], [row.path for row in to_probe])
+        results = pool.map(ask, [row.host for row in to_probe], [row.path for row in to_probe])
         rows |= {
-            row.key: _with_result(row, answer)
-            for row, answer in zip(to_probe, answers, strict=True)
+            row.key: _with_result(row, result)
+            for row, result in zip(to_probe, results, strict=True)
         }
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
 
@@ -129,18 +129,18 @@ def _ask(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeRes
     try:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
-        with closing(http.begin(pool, limits, request)) as answer:
+        with closing(http.begin(pool, limits, request)) as response:
             if (
-                answer.status == 401
-                and answer.headers.get("WWW-Authenticate") == _BASIC_LOGIN_CHALLENGE
+                response.status == 401
+                and response.headers.get("WWW-Authenticate") == _BASIC_LOGIN_CHALLENGE
             ):
                 return ProbeResult(ProbeOutcome.LOGIN, "401, basic login")
-            start = http.next_bytes(answer, limits.largest)
-            if answer.status == 200 and _is_placeholder(answer, start):
+            start = http.next_bytes(response, limits.largest)
+            if response.status == 200 and _is_placeholder(response, start):
                 return ProbeResult(ProbeOutcome.NOTHING, "200, the placeholder of a private host")
-            return classify_response(answer.status, answer.headers.get("Location", ""), start)
-    except (http.NoAnswerError, ValueError) as error:
-        root = error.root if isinstance(error, http.NoAnswerError) else error
+            return classify_response(response.status, response.headers.get("Location", ""), start)
+    except (http.NoResponseError, ValueError) as error:
+        root = error.root if isinstance(error, http.NoResponseError) else error
         return ProbeResult(
             ProbeOutcome.NOTHING,
             _reason(error, root, limits.timeouts),
@@ -149,16 +149,16 @@ def _ask(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeRes
         )
 
 
-def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
+def _is_placeholder(response: http.OpenResponse, start: bytes) -> bool:
     """Say whether a response is the page that Pangolin serves in place of a private host.
 
     `start` is the part of the body that was read already. More is read, up to a limit.
     """
-    if not answer.headers.get("Content-Type", "").startswith("text/html"):
+    if not response.headers.get("Content-Type", "").startswith("text/html"):
         return False
     # A backend that is slow to finish its page has answered all the same.
-    with suppress(http.NoAnswerError):
-        while len(start) < _MOST_PAGE_BYTES and (more := http.next_bytes(answer)):
+    with suppress(http.NoResponseError):
+        while len(start) < _MOST_PAGE_BYTES and (more := http.next_bytes(response)):
             start += more
     return _PLACEHOLDER in start
 

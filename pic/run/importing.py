@@ -303,8 +303,8 @@ class _Proof:
         config = stack_config.of(self._request.stack or "import", settings)
         context = gather(config, Reading(readers.assembled(raw), self._transport, details))
         # A plan goes on without Pangolin, but then it proves nothing.
-        if unanswered := context.snapshot.hosts_unread:
-            raise unanswered.error
+        if unresponsive := context.snapshot.hosts_unread:
+            raise unresponsive.error
         return context
 
 

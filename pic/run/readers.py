@@ -12,7 +12,7 @@ from pic.model.published import HostReading
 from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
 from pic.planning.detail_levels import ReadOptions
-from pic.planning.sources import locks
+from pic.planning.sources import credentials
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, INGRESS, INGRESS_CLASS
@@ -97,7 +97,7 @@ class Reading:
             return snapshot
         from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
 
-        found = secrets.read_all(self.transport, locks.needed_secrets(snapshot, settings))
+        found = secrets.read_all(self.transport, credentials.needed_secrets(snapshot, settings))
         relevant = {key: it for key, it in found.items() if self._is_relevant(key, it)}
         return replace(snapshot, secrets=relevant)
 

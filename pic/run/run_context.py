@@ -40,7 +40,7 @@ class RunContext:
 
     Attributes:
         reported_warnings: Digests of the warnings that the last run reported as Events.
-        withheld: The hosts that this run leaves out of the plan, with the live object whose
+        deferred: The hosts that this run leaves out of the plan, with the live object whose
             deletion they wait for.
         kept: The resources that this run declares exactly as the state has them, by target.
         kept_register: The ConfigMaps of the register as the state has them, if pic may not list
@@ -57,7 +57,7 @@ class RunContext:
     plan: Plan
     changes: Changes
     reported_warnings: tuple[str, ...] = ()
-    withheld: Mapping[str, LiveResource] = field(default_factory=dict)
+    deferred: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
     detail_reader: DetailReader = readers.NO_DETAIL_READER
     last_outputs: Mapping[str, object] = field(default_factory=dict)

@@ -11,7 +11,7 @@ from pic.model.resource_id import ResourceId
 
 # These two keep their values, because a running watcher may start the `pic up` of a later release.
 VARIABLE = "PIC_STANDBY"
-_FIRST_WORD = "go"
+_FIRST_TOKEN = "go"
 
 
 def encode(doubted: Iterable[ResourceId] = ()) -> str:
@@ -19,7 +19,7 @@ def encode(doubted: Iterable[ResourceId] = ()) -> str:
 
     `doubted` are the resources in which the watcher's audit has found a difference.
     """
-    return " ".join([_FIRST_WORD, *(str(int(it)) for it in sorted(doubted))]) + "\n"
+    return " ".join([_FIRST_TOKEN, *(str(int(it)) for it in sorted(doubted))]) + "\n"
 
 
 def read(stream: TextIO) -> tuple[ResourceId, ...] | None:
@@ -27,7 +27,7 @@ def read(stream: TextIO) -> tuple[ResourceId, ...] | None:
 
     Return None if the watcher has closed the stream without that line.
     """
-    words = stream.readline().split()
-    if not words or words[0] != _FIRST_WORD:
+    tokens = stream.readline().split()
+    if not tokens or tokens[0] != _FIRST_TOKEN:
         return None
-    return tuple(ResourceId(int(it)) for it in words[1:])
+    return tuple(ResourceId(int(it)) for it in tokens[1:])

@@ -60,7 +60,9 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
     writes = replace(
         writes,
         unconfirmed={**writes.unconfirmed, **to_clear_by_host},
-        lock_ids={number: it for number, it in writes.lock_ids.items() if number not in rewritten},
+        credential_ids={
+            number: it for number, it in writes.credential_ids.items() if number not in rewritten
+        },
     )
     reasons = _earlier_failures(context, () if keeps_reasons else changes.names)
     context = _store_if_changed(context, reasons, writes, warn)
@@ -160,8 +162,8 @@ def _still_unconfirmed(
     planned = {it.host: it for it in context.plan.resources}
     # The live hosts that are ours, or that this run takes over.
     lives = {it.host: it for it in context.snapshot.live if memory.kind_of(it) in USABLE}
-    locked = [it for it in planned.values() if it.host in done and it.spec.access.locks]
-    new_ids = _read_lock_ids(context, locked, lives)
+    protected = [it for it in planned.values() if it.host in done and it.spec.access.credentials]
+    new_ids = _read_credential_ids(context, protected, lives)
 
     def is_unconfirmed(host: str) -> bool:
         """Say whether the live host may still differ from its entry in the register."""
@@ -176,7 +178,7 @@ def _still_unconfirmed(
             return True
         if host in done:
             # A host with a password or PIN is confirmed only once pic knows the ids of those locks.
-            return bool(resource and resource.spec.access.locks) and host not in new_ids
+            return bool(resource and resource.spec.access.credentials) and host not in new_ids
         if host in changing or not wrote_register:
             return True
         # The host matches the plan, but stays unconfirmed if pic has not read its paths, or could
@@ -188,29 +190,35 @@ def _still_unconfirmed(
     if writes.is_all:
         hosts.update(memory.register.hosts)
     # A host that was not written keeps the known ids of the locks that it still has.
-    lock_ids = {}
+    credential_ids = {}
     for host, live in lives.items():
-        if host not in done and (known := writes.lock_ids.get(live.pangolin_id)):
-            locks = planned[host].spec.access.locks if host in planned else live.policy.locks
-            lock_ids[live.pangolin_id] = {lock: it for lock, it in known.items() if lock in locks}
-    lock_ids.update(new_ids.values())
+        if host not in done and (known := writes.credential_ids.get(live.pangolin_id)):
+            credentials = (
+                planned[host].spec.access.credentials
+                if host in planned
+                else live.policy.credentials
+            )
+            credential_ids[live.pangolin_id] = {
+                credential: it for credential, it in known.items() if credential in credentials
+            }
+    credential_ids.update(new_ids.values())
     return Writes(
         {host: memory.access_to_clear(host) for host in hosts if is_unconfirmed(host)},
-        lock_ids={key: it for key, it in lock_ids.items() if it},
+        credential_ids={key: it for key, it in credential_ids.items() if it},
     )
 
 
-def _read_lock_ids(
-    context: RunContext, locked: Collection[Resource], own_lives: Mapping[str, LiveResource]
+def _read_credential_ids(
+    context: RunContext, protected: Collection[Resource], own_lives: Mapping[str, LiveResource]
 ) -> dict[str, tuple[ResourceId, dict[str, int]]]:
     """Ask Pangolin which ids it gave to the passwords and PINs of hosts that were just written.
 
-    `locked` are those hosts, and `own_lives` has the stack's own live resources by host.
+    `protected` are those hosts, and `own_lives` has the stack's own live resources by host.
 
     Returns:
         For each host, the id of its resource and the id of each lock.
     """
-    locks = {it.host: it.spec.access.locks for it in locked}
+    credentials = {it.host: it.spec.access.credentials for it in protected}
     # Another resource may have the same host name as one of ours.
     ids_of_others = {
         it.pangolin_id for it in context.snapshot.live if it is not own_lives.get(it.host)
@@ -218,9 +226,13 @@ def _read_lock_ids(
     found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):
-        for row in list_published(context) if locks else ():
-            if row.host in locks and row.id not in ids_of_others:
-                ids = {lock: it for lock, it in row.lock_ids.items() if lock in locks[row.host]}
+        for row in list_published(context) if credentials else ():
+            if row.host in credentials and row.id not in ids_of_others:
+                ids = {
+                    credential: it
+                    for credential, it in row.credential_ids.items()
+                    if credential in credentials[row.host]
+                }
                 found[row.host] = row.id, ids
     return found
 

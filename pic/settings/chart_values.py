@@ -142,11 +142,11 @@ def _address_of_hosts(url: str) -> str | None:
 def _of_flags(values: Raw) -> dict[str, object]:
     """Return the settings that `--config` overrides in `pod.extraArgs`."""
     arguments = sequence(mapping(values.get("pod"), "pod").get("extraArgs"), "pod.extraArgs")
-    words = map(text, arguments)
+    argv = map(text, arguments)
     settings: dict[str, object] = {}
-    for word in words:
-        flag, _, pair = word.partition("=")
+    for argument in argv:
+        flag, _, pair = argument.partition("=")
         if flag == _CONFIG:
-            key, _, value = (pair or next(words, "")).partition("=")
+            key, _, value = (pair or next(argv, "")).partition("=")
             settings[key.removeprefix(PREFIX)] = value
     return settings

@@ -52,7 +52,7 @@ class SourceName(StrEnum):
     HTTP_ROUTE = "httproute"
 
 
-class GatewayTarget(StrEnum):
+class GatewayDestination(StrEnum):
     """Where Pangolin sends requests: to the Services of the rules, or to the Gateway."""
 
     ROUTES = "routes"
@@ -80,7 +80,7 @@ class GatewayEntry(NamedTuple):
 
     gateway: str
     tunnel: str = ""
-    target: GatewayTarget = GatewayTarget.ROUTES
+    target: GatewayDestination = GatewayDestination.ROUTES
     service: str = ""
     scheme: Scheme | None = None
     status: StatusCheck | None = None
@@ -96,7 +96,7 @@ _TUNNEL = matching(r"([a-z0-9-]+/)?[^/]+")
 _READERS: Mapping[str, readers.Reader[Any]] = {
     "gateway": matching(r"[a-z0-9*?-]+/[a-z0-9*?.-]+", longest=317),
     "tunnel": lambda value: _TUNNEL(readers.with_commas(value)),
-    "target": one_of(GatewayTarget),
+    "target": one_of(GatewayDestination),
     "service": matching(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+"),
     "scheme": one_of(Scheme),
     "status": one_of(StatusCheck),
@@ -114,7 +114,7 @@ def _entry(value: object) -> GatewayEntry:
         raise InvalidValueError
     entry = GatewayEntry(**{key: _READERS[key](item) for key, item in fields.items()})
     # Its author expects the Gateway to see the requests, and perhaps to ask for a login.
-    if (entry.service or entry.trusted) and entry.target is not GatewayTarget.GATEWAY:
+    if (entry.service or entry.trusted) and entry.target is not GatewayDestination.GATEWAY:
         raise InvalidValueError
     return entry
 
@@ -222,12 +222,12 @@ def _ingress_status(value: object) -> str:
     try:
         return str(ipaddress.ip_address(plain_text(value)))
     except ValueError:
-        return readers.domain(value)
+        return readers.parse_domain(value)
 
 
 def _tunnel_namespace(value: object) -> str:
     text = plain_text(value)
-    return OWN_NAMESPACE if text == OWN_NAMESPACE else readers.namespace(text)
+    return OWN_NAMESPACE if text == OWN_NAMESPACE else readers.parse_namespace(text)
 
 
 def _host_or_port(value: object) -> str:
@@ -261,7 +261,7 @@ class Settings:
     )
     namespaces: tuple[str, ...] = setting(
         (),
-        Values(list_of(readers.namespace), _NAMESPACES),
+        Values(list_of(readers.parse_namespace), _NAMESPACES),
         "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces."
         " pic also ignores objects of other namespaces in manifest files.",
         environment=("PIC_WATCH_NAMESPACES", "WATCH_NAMESPACE"),
@@ -290,7 +290,7 @@ class Settings:
     )
     tunnel_namespace: str | None = setting(
         None,
-        Values(unless_empty(readers.namespace, None), "a namespace name"),
+        Values(unless_empty(readers.parse_namespace, None), "a namespace name"),
         lambda: (
             "The namespace of the operator's tunnels. Only the platform team should create tunnels"
             " there. If it is not set, existing hosts keep their tunnels, and a new host needs a"
@@ -319,13 +319,13 @@ class Settings:
     )
     cluster_domain: str = setting(
         "cluster.local",
-        Values(readers.domain, "a DNS name such as cluster.local"),
+        Values(readers.parse_domain, "a DNS name such as cluster.local"),
         "The DNS domain of the cluster, which is the last part of each Service address.",
     )
     domains: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(readers.domain),
+            list_of(readers.parse_domain),
             "DNS names without wildcards (Unicode names as xn--…), as a list or separated by"
             " commas",
         ),
@@ -336,7 +336,7 @@ class Settings:
     host_policy: Mapping[str, tuple[str, ...]] | None = setting(
         None,
         Values(
-            map_of(readers.namespace, list_of(readers.host_pattern)),
+            map_of(readers.parse_namespace, list_of(readers.parse_host_pattern)),
             "a map from namespace to host patterns such as app.example.com or *.example.com",
         ),
         "The hosts that each namespace may use, as in shop: [shop.example.com]. Once this is set,"
@@ -390,7 +390,7 @@ class Settings:
     )
     register_namespace: str = setting(
         "",
-        Values(unless_empty(readers.namespace, ""), "a namespace name"),
+        Values(unless_empty(readers.parse_namespace, ""), "a namespace name"),
         lambda: (
             "The namespace of the register, which is pic's record of which namespace owns which"
             f" host. Empty means {wording.setting('tunnelNamespace')}. See"
@@ -713,7 +713,7 @@ class Settings:
     port_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
         Values(
-            map_of(readers.namespace, list_of(ports.span)),
+            map_of(readers.parse_namespace, list_of(ports.span)),
             "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432,"
             " or to ranges with the lower port first, such as udp:5000-5010",
         ),
@@ -781,7 +781,7 @@ class Settings:
     )
     pihole_server_name: str = setting(
         "",
-        Values(unless_empty(readers.domain, ""), "a DNS name such as pi.hole"),
+        Values(unless_empty(readers.parse_domain, ""), "a DNS name such as pi.hole"),
         "The name in Pi-hole's certificate, when it differs from the name in the URL.",
     )
     pihole_insecure: bool = setting(
@@ -793,7 +793,7 @@ class Settings:
     address_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
         Values(
-            map_of(readers.namespace, list_of(addresses.entry)),
+            map_of(readers.parse_namespace, list_of(addresses.entry)),
             "a map from namespace to DNS names or IPv4 addresses with their port, such as"
             " nas.lan:5000 or 192.168.1.20:80",
         ),
@@ -824,7 +824,7 @@ class Settings:
     def has_proxies(self) -> bool:
         """Whether hosts may lead through an ingress controller or a Gateway."""
         return bool(self.controllers) or any(
-            it.target is GatewayTarget.GATEWAY for it in self.gateways
+            it.target is GatewayDestination.GATEWAY for it in self.gateways
         )
 
     @property

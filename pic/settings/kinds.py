@@ -12,7 +12,7 @@ from functools import partial
 from pic.core import wording
 from pic.model import names
 from pic.model.plan import VERSION
-from pic.settings.fields import OWN_NAMESPACE, GatewayTarget
+from pic.settings.fields import OWN_NAMESPACE, GatewayDestination
 from pic.settings.parse import Settings
 
 NETWORKING = "networking.k8s.io"
@@ -115,7 +115,7 @@ def _has_gateways(settings: Settings) -> bool:
 
 def _passes_gateways_by(settings: Settings) -> bool:
     return _has_gateways(settings) and any(
-        it.target is GatewayTarget.ROUTES for it in settings.gateways
+        it.target is GatewayDestination.ROUTES for it in settings.gateways
     )
 
 
@@ -214,7 +214,7 @@ class Kind:
         return group in (*self.groups, *self.earlier_groups)
 
 
-_of_gateway_api = partial(
+_make_gateway_api_kind = partial(
     Kind,
     namespaces=watched_namespaces,
     needed=_has_gateways,
@@ -223,8 +223,8 @@ _of_gateway_api = partial(
     optional=True,
     source=HTTP_ROUTE,
 )
-_policy = partial(
-    _of_gateway_api,
+_make_policy_kind = partial(
+    _make_gateway_api_kind,
     why="to see what a Gateway puts in front of a route",
     version="v1alpha1",
     earlier_versions=(),
@@ -232,7 +232,7 @@ _policy = partial(
     needed=_never,
     wanted=_judges_routes,
 )
-_of_traefik = partial(
+_make_traefik_kind = partial(
     Kind,
     version="v1alpha1",
     needed=_never,
@@ -240,7 +240,7 @@ _of_traefik = partial(
     twin_group="traefik.containo.us",
     optional=True,
 )
-_of_operator = partial(
+_make_operator_kind = partial(
     Kind,
     version=VERSION,
     namespaces=tunnel_namespaces,
@@ -280,9 +280,11 @@ KINDS = (
         namespaces=watched_namespaces,
         remedy=lambda: f"narrow {wording.setting('namespaces')}",
     ),
-    _of_operator(TUNNEL, PANGOLIN, "pangolintunnels", "to find the tunnels"),
+    _make_operator_kind(TUNNEL, PANGOLIN, "pangolintunnels", "to find the tunnels"),
     # In the same namespaces as the tunnels, which refer to them.
-    _of_operator(ORGANIZATION, PANGOLIN, "pangolinorganizations", "to find the verified domains"),
+    _make_operator_kind(
+        ORGANIZATION, PANGOLIN, "pangolinorganizations", "to find the verified domains"
+    ),
     # In all namespaces: our objects remain where pic read Ingresses before pic:namespaces changed.
     Kind(
         RESOURCE,
@@ -292,7 +294,7 @@ KINDS = (
         version=VERSION,
         needed=_has_operator,
     ),
-    _of_gateway_api(
+    _make_gateway_api_kind(
         HTTP_ROUTE,
         names.GATEWAY_API,
         "httproutes",
@@ -300,7 +302,7 @@ KINDS = (
         needed=lambda settings: settings.reads(HTTP_ROUTE),
         wanted=_has_proxies,
     ),
-    _of_gateway_api(
+    _make_gateway_api_kind(
         GATEWAY,
         names.GATEWAY_API,
         "gateways",
@@ -309,7 +311,7 @@ KINDS = (
         wanted=_looks_at_gateways,
         wanted_everywhere=True,
     ),
-    _of_gateway_api(
+    _make_gateway_api_kind(
         LISTENER_SET,
         names.GATEWAY_API,
         "listenersets",
@@ -318,13 +320,13 @@ KINDS = (
         namespaces=_listener_namespaces,
         earlier_versions=(),
     ),
-    _of_gateway_api(
+    _make_gateway_api_kind(
         GRANT,
         names.GATEWAY_API,
         "referencegrants",
         "to see which Services of other namespaces a route may use",
     ),
-    _of_gateway_api(
+    _make_gateway_api_kind(
         GATEWAY_CLASS,
         names.GATEWAY_API,
         "gatewayclasses",
@@ -334,7 +336,7 @@ KINDS = (
         needed=_never,
         wanted=_judges_routes,
     ),
-    _of_gateway_api(
+    _make_gateway_api_kind(
         TLS_POLICY,
         names.GATEWAY_API,
         "backendtlspolicies",
@@ -343,26 +345,28 @@ KINDS = (
         needed=_never,
         wanted=_passes_gateways_by,
     ),
-    _policy(POLICY, ENVOY, "securitypolicies"),
-    _policy(CLIENT_POLICY, ENVOY, "clienttrafficpolicies"),
-    _policy(EXTENSION_POLICY, ENVOY, "envoyextensionpolicies"),
-    _policy(PATCH_POLICY, ENVOY, "envoypatchpolicies"),
-    _policy(
+    _make_policy_kind(POLICY, ENVOY, "securitypolicies"),
+    _make_policy_kind(CLIENT_POLICY, ENVOY, "clienttrafficpolicies"),
+    _make_policy_kind(EXTENSION_POLICY, ENVOY, "envoyextensionpolicies"),
+    _make_policy_kind(PATCH_POLICY, ENVOY, "envoypatchpolicies"),
+    _make_policy_kind(
         ISTIO_POLICY,
         "security.istio.io",
         "authorizationpolicies",
         version="v1",
         earlier_versions=("v1beta1",),
     ),
-    _of_traefik(MIDDLEWARE, TRAEFIK, "middlewares", "to see what Traefik puts in front of a route"),
-    _of_traefik(
+    _make_traefik_kind(
+        MIDDLEWARE, TRAEFIK, "middlewares", "to see what Traefik puts in front of a route"
+    ),
+    _make_traefik_kind(
         INGRESS_ROUTE,
         TRAEFIK,
         "ingressroutes",
         "to see what else Traefik serves for a host",
         namespaces=watched_namespaces,
     ),
-    _of_traefik(
+    _make_traefik_kind(
         TRAEFIK_SERVICE,
         TRAEFIK,
         "traefikservices",

@@ -209,9 +209,9 @@ def setting_named(key: str) -> str:
     return _SPELLINGS.get(_simplified(key), "")
 
 
-def setting_meant(word: str) -> str:
+def setting_meant(name: str) -> str:
     """Return the setting that a key or a flag spells or is another name of; else an empty text."""
-    return setting_named(word) or _OTHER_NAMES.get(_simplified(word), "")
+    return setting_named(name) or _OTHER_NAMES.get(_simplified(name), "")
 
 
 def unknown_key(key: str) -> str:

@@ -29,7 +29,7 @@ LARGEST = 999_999_999
 SHORTEST_DURATION = 1  # seconds
 LONGEST_DURATION = 30 * 24 * 3600  # seconds
 
-BOOLEAN_WORDS = {
+BOOLEAN_SPELLINGS = {
     **dict.fromkeys(("true", "yes", "on", "1"), True),
     **dict.fromkeys(("false", "no", "off", "0"), False),
 }
@@ -131,9 +131,9 @@ def dns_name(pattern: str) -> Reader[str]:
     return lambda value: read(plain_text(value).lower().removesuffix("."))
 
 
-namespace = matching(_LABEL)
-domain = dns_name(_DOMAIN)
-host_pattern = dns_name(_HOST_PATTERN)
+parse_namespace = matching(_LABEL)
+parse_domain = dns_name(_DOMAIN)
+parse_host_pattern = dns_name(_HOST_PATTERN)
 
 
 def is_object_name(text: str) -> bool:
@@ -184,22 +184,22 @@ def boolean(value: object) -> bool:
     if isinstance(value, bool):
         return value
     try:
-        return BOOLEAN_WORDS[plain_text(value).lower()]
+        return BOOLEAN_SPELLINGS[plain_text(value).lower()]
     except KeyError as error:
         raise InvalidValueError from error
 
 
-def boolean_or(words: Mapping[str, str], options: type[E]) -> Reader[E]:
+def boolean_or(aliases: Mapping[str, str], options: type[E]) -> Reader[E]:
     """Return a reader of an enumeration with the values `true` and `false`.
 
     Args:
-        words: The value for each word that is no boolean.
+        aliases: The value for each word that is no boolean.
         options: The enumeration.
     """
 
     def read(value: object) -> E:
-        word = None if isinstance(value, bool) else words.get(plain_text(value).lower())
-        return options(word or str(boolean(value)).lower())
+        choice = None if isinstance(value, bool) else aliases.get(plain_text(value).lower())
+        return options(choice or str(boolean(value)).lower())
 
     return read
 

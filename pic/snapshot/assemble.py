@@ -13,7 +13,7 @@ from pic.model import names
 from pic.model.files import FilesRead
 from pic.model.ingress import UNLISTED, Deletion, Ingress
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered
+from pic.model.plan import LiveRecord, LiveResource, Snapshot, UnresponsiveTarget
 from pic.model.published import Published
 from pic.model.register import Register
 from pic.model.secrets import Secret
@@ -72,7 +72,7 @@ class RawSnapshot:
     cluster_id: str = ""
     schema: Schema = SCHEMA_TARGETS
     records: tuple[LiveRecord, ...] | None = None
-    unread: Mapping[str, Unanswered] = field(default_factory=dict)
+    unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
     now: str = ""
     files: FilesRead | None = None
     origins: Mapping[int, str] = field(default_factory=dict, compare=False)

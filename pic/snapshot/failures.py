@@ -25,7 +25,7 @@ _WRITES = "writes"
 MOST = 500
 LONGEST = 500
 MOST_HOST_BYTES = 150_000
-MOST_LOCKED = 10_000
+MOST_WITH_CREDENTIALS = 10_000
 
 
 def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
@@ -57,12 +57,12 @@ def _records(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
 
 def _writes(content: Raw) -> Writes:
     hosts = mapping(content.get("unconfirmed"), "unconfirmed")
-    lock_ids: dict[ResourceId, dict[str, int]] = {}
-    for lock, ids in mapping(content.get("lockIds"), "lockIds").items():
-        for resource, number in mapping(ids, lock).items():
-            lock_ids.setdefault(ResourceId(resource), {})[lock] = integer(number) or 0
+    credential_ids: dict[ResourceId, dict[str, int]] = {}
+    for credential, ids in mapping(content.get("lockIds"), "lockIds").items():
+        for resource, number in mapping(ids, credential).items():
+            credential_ids.setdefault(ResourceId(resource), {})[credential] = integer(number) or 0
     ended = {host: only_empty(mapping(parts, host)) for host, parts in hosts.items()}
-    return Writes(ended, content.get("all") is True, lock_ids)
+    return Writes(ended, content.get("all") is True, credential_ids)
 
 
 def fitted(writes: Writes) -> Writes:
@@ -74,8 +74,8 @@ def fitted(writes: Writes) -> Writes:
         is_all = True
     if _size(hosts) > MOST_HOST_BYTES:
         hosts = {}
-    lock_ids = dict(islice(sorted(writes.lock_ids.items()), MOST_LOCKED))
-    return replace(writes, unconfirmed=hosts, is_all=is_all, lock_ids=lock_ids)
+    credential_ids = dict(islice(sorted(writes.credential_ids.items()), MOST_WITH_CREDENTIALS))
+    return replace(writes, unconfirmed=hosts, is_all=is_all, credential_ids=credential_ids)
 
 
 def _size(hosts: Mapping[str, access.Access]) -> int:
@@ -92,11 +92,15 @@ def config_map(
     """Return the ConfigMap for the failures and the writes of the stack with this label."""
     noted = {host: failures[host][:LONGEST] for host in sorted(failures)[:MOST]}
     writes = fitted(writes)
-    lock_ids = dict[str, dict[str, int]]()
-    for resource, ids in writes.lock_ids.items():
-        for lock, number in ids.items():
-            lock_ids.setdefault(lock, {})[str(resource)] = number
-    record = {"unconfirmed": _hosts(writes.unconfirmed), "all": writes.is_all, "lockIds": lock_ids}
+    credential_ids = dict[str, dict[str, int]]()
+    for resource, ids in writes.credential_ids.items():
+        for credential, number in ids.items():
+            credential_ids.setdefault(credential, {})[str(resource)] = number
+    record = {
+        "unconfirmed": _hosts(writes.unconfirmed),
+        "all": writes.is_all,
+        "lockIds": credential_ids,
+    }
     labels = {names.STACK_LABEL: stack, names.BUCKET_LABEL: BUCKET}
     return {
         "apiVersion": "v1",

@@ -81,7 +81,7 @@ def live_resource(body: Raw) -> OperatorObject:
 
 def _spec(body: Raw) -> Spec:
     single = body.get("target")
-    targets = [single] if single is not None else list_field(body, "spec.targets")
+    backends = [single] if single is not None else list_field(body, "spec.targets")
     tunnel = map_field(body, "spec.tunnelRef")
     http = map_field(body, "spec.httpConfig")
     return Spec(
@@ -98,7 +98,7 @@ def _spec(body: Raw) -> Spec:
             block_access=flag(http, "blockAccess"),
             domain_id=_optional(http.get("domainId")),
         ),
-        targets=tuple(map(_target, targets)),
+        targets=tuple(map(_target, backends)),
         single=single is not None,
     )
 

@@ -253,7 +253,7 @@ _BACKEND = _map(
 )
 _PATH = _map({"path": _scalar, "pathType": _scalar, "backend": _BACKEND})
 _RULE = _map({"host": _scalar, "http": _map({"paths": _list(_PATH)})})
-_TARGET = _fields("ip", "port", "method", "path", "pathMatchType", "priority")
+_RESOURCE_BACKEND = _fields("ip", "port", "method", "path", "pathMatchType", "priority")
 _BALANCER = _map({"loadBalancer": _map({"ingress": _list(_fields("hostname", "ip"))})})
 _OF_SOURCE = {
     "labels": _texts([selection.SOLVER_LABEL], _label),
@@ -303,7 +303,7 @@ _ROUTE_RULE = _with_others(
 _EXPRESSION = _map({"key": _scalar, "operator": _scalar, "values": _list(_scalar)})
 _TERMS = {"matchLabels": _keys(_scalar), "matchExpressions": _list(_EXPRESSION)}
 _SELECTOR = _map(_TERMS)
-_TARGETS = {
+_POLICY_REFERENTS = {
     "targetRef": _PARENT,
     "targetRefs": _list(_PARENT),
     "targetSelectors": _list(_map({"kind": _scalar, "namespaces": _fields("from"), **_TERMS})),
@@ -313,7 +313,7 @@ _TARGETS = {
 def _envoy_policy(fields: Mapping[str, Projection], harmless: Iterable[str]) -> Projection:
     """Return a projection that drops the harmless fields, and keeps a hash of unknown ones."""
     dropped: dict[str, Projection] = dict.fromkeys(harmless, lambda _: None)
-    return _object({"spec": _with_others({**_TARGETS, **fields, **dropped}, hashed)})
+    return _object({"spec": _with_others({**_POLICY_REFERENTS, **fields, **dropped}, hashed)})
 
 
 def _ranges(value: object) -> object:
@@ -557,11 +557,16 @@ PROJECTIONS: Mapping[str, Projection] = {
     kinds.ISTIO_POLICY: _object(
         {
             "spec": _map(
-                {**_TARGETS, "selector": _SELECTOR, "action": _scalar, "rules": _list(_ISTIO_RULE)}
+                {
+                    **_POLICY_REFERENTS,
+                    "selector": _SELECTOR,
+                    "action": _scalar,
+                    "rules": _list(_ISTIO_RULE),
+                }
             )
         }
     ),
-    kinds.TLS_POLICY: _object({"spec": _map(_TARGETS)}),
+    kinds.TLS_POLICY: _object({"spec": _map(_POLICY_REFERENTS)}),
     kinds.MIDDLEWARE: _of_traefik(_MIDDLEWARE),
     kinds.INGRESS_ROUTE: _of_traefik(_INGRESS_ROUTE, annotations=_texts(_INGRESS_ANNOTATIONS)),
     kinds.TRAEFIK_SERVICE: _of_traefik(_TRAEFIK_SERVICE),
@@ -588,8 +593,8 @@ PROJECTIONS: Mapping[str, Projection] = {
                     "httpConfig": _fields(
                         "domainName", "domainId", "subdomain", "sso", "blockAccess"
                     ),
-                    "target": _TARGET,
-                    "targets": _list(_TARGET),
+                    "target": _RESOURCE_BACKEND,
+                    "targets": _list(_RESOURCE_BACKEND),
                 }
             ),
             "status": _fields("fullDomain", "status"),

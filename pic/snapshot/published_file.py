@@ -9,13 +9,13 @@ from typing import TypeVar
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.model.access import LOCKS
-from pic.model.plan import PANGOLIN_API, Unanswered
+from pic.model.access import CREDENTIALS
+from pic.model.plan import PANGOLIN_API, UnresponsiveTarget
 from pic.model.published import (
     BaseDomain,
     Members,
+    PublicBackend,
     PublicResource,
-    PublicTarget,
     Published,
     Role,
     Site,
@@ -91,7 +91,7 @@ def _resource(row: PublicResource) -> dict[str, object]:
         "enabled": row.enabled,
         "sso": row.sso,
         **({} if row.whitelist is False else {"whitelist": row.whitelist}),
-        **({"locks": sorted(row.locks)} if row.locks else {}),
+        **({"locks": sorted(row.credentials)} if row.credentials else {}),
         **({} if row.http else {"http": False}),
         **({"certificate": True} if row.certificate else {}),
         **({} if row.blocked is None else {"block": row.blocked}),
@@ -99,7 +99,7 @@ def _resource(row: PublicResource) -> dict[str, object]:
     }
 
 
-def read(value: object) -> tuple[Published | None, Unanswered | None]:
+def read(value: object) -> tuple[Published | None, UnresponsiveTarget | None]:
     """Return what a file says of Pangolin.
 
     Raises:
@@ -109,11 +109,11 @@ def read(value: object) -> tuple[Published | None, Unanswered | None]:
     return _published(body) if "org" in body else None, _silent(body.get("silent"))
 
 
-def _silent(value: object) -> Unanswered | None:
+def _silent(value: object) -> UnresponsiveTarget | None:
     if value is None:
         return None
     body = mapping(value, "silent")
-    return Unanswered(text(body.get("url")), PangolinError(text(body.get("problem"))))
+    return UnresponsiveTarget(text(body.get("url")), PangolinError(text(body.get("problem"))))
 
 
 def _published(body: Raw) -> Published:
@@ -187,15 +187,15 @@ def _read_resource(value: object) -> PublicResource:
         flag(body, "sso"),
         _rows(body, "targets", _target),
         flag(body, "whitelist") if "whitelist" in body else False,
-        locks=frozenset(it for it in LOCKS if it in list_field(body, "locks")),
+        credentials=frozenset(it for it in CREDENTIALS if it in list_field(body, "locks")),
         http=body.get("http") is not False,
         certificate=body.get("certificate") is True,
         blocked=flag(body, "block"),
     )
 
 
-def _target(row: Sequence[object]) -> PublicTarget:
+def _target(row: Sequence[object]) -> PublicBackend:
     ip = text(row[0])
     health = text(row[4])
     ids = (_number(row[1]), _number(row[2]))
-    return PublicTarget(ip, *ids, row[3] is True, health)
+    return PublicBackend(ip, *ids, row[3] is True, health)

@@ -39,7 +39,7 @@ _OF_KNOWN = {
     "url": "url",
     "org": "org",
     "stack": "stack_id",
-    "word": "resource_word",
+    "word": "resource_segment",
     "read": "read",
 }
 _FAMILIES = tuple(map(str, Family))

@@ -17,7 +17,7 @@ from pic.core import wording
 from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.core.json_values import MalformedError, Raw, text
 from pic.model.operators import Schema
-from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, Unanswered
+from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, UnresponsiveTarget
 from pic.model.published import Published
 from pic.model.secrets import Secret, Stamp
 from pic.model.servers import Server
@@ -88,8 +88,8 @@ def _pangolin_api(raw: RawSnapshot, settings: Settings) -> str:
 
 def _pihole(raw: RawSnapshot, settings: Settings) -> str:
     """Return the records in Pi-hole, one per line, or why Pi-hole did not answer."""
-    unanswered = raw.unread.get(PIHOLE)
-    why = unanswered and {"url": unanswered.url, "problem": str(unanswered.error)}
+    unresponsive = raw.unread.get(PIHOLE)
+    why = unresponsive and {"url": unresponsive.url, "problem": str(unresponsive.error)}
     head = f'"unanswered": {json.dumps(why)}, "records": '
     if raw.records is None:
         return f"{head}null, "
@@ -105,8 +105,8 @@ def _pihole(raw: RawSnapshot, settings: Settings) -> str:
         if record.ours or record.host in needed
     )
     lines = ",\n".join(sorted(records))
-    answers = {host: raw.shadows[host] for host in sorted(raw.shadows) if host in needed}
-    shadows = f'"shadows": {json.dumps(answers)}, ' if answers else ""
+    needed_shadows = {host: raw.shadows[host] for host in sorted(raw.shadows) if host in needed}
+    shadows = f'"shadows": {json.dumps(needed_shadows)}, ' if needed_shadows else ""
     return f"{head}[\n{lines}\n], {shadows}"
 
 
@@ -195,7 +195,7 @@ def _parsed(content: Raw, settings: Settings) -> RawSnapshot:
     )
 
 
-def _published(content: Raw) -> tuple[Published | None, Unanswered | None]:
+def _published(content: Raw) -> tuple[Published | None, UnresponsiveTarget | None]:
     if "pangolin" not in content:
         return None, None
     try:
@@ -303,12 +303,14 @@ def _secrets(value: object) -> Mapping[tuple[str, str], Secret]:
     if not isinstance(value, dict) or not all(isinstance(it, dict) for it in value.values()):
         raise MalformedError("secretWarnings is not a map of maps")
     return {
-        Stamp.of(name)[:2]: Secret(warnings={lock: text(it) for lock, it in warnings.items()})
+        Stamp.of(name)[:2]: Secret(
+            warnings={credential: text(it) for credential, it in warnings.items()}
+        )
         for name, warnings in value.items()
     }
 
 
-def _unanswered(value: object) -> Unanswered | None:
+def _unanswered(value: object) -> UnresponsiveTarget | None:
     if value is None:
         return None
     why = value if isinstance(value, dict) else {}
@@ -316,7 +318,7 @@ def _unanswered(value: object) -> Unanswered | None:
     problem = why.get("problem")
     if not isinstance(url, str) or not isinstance(problem, str):
         raise MalformedError("unanswered is not a map with url, problem")
-    return Unanswered(url, PiholeError(problem))
+    return UnresponsiveTarget(url, PiholeError(problem))
 
 
 def _schema(value: object) -> Schema:

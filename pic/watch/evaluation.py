@@ -15,9 +15,9 @@ from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.errors import TargetError
 from pic.core.json_values import Raw
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.operators import Schema
-from pic.model.plan import FieldChange, LiveRecord, Plan, Unanswered
+from pic.model.plan import FieldChange, LiveRecord, Plan, UnresponsiveTarget
 from pic.model.published import Published
 from pic.model.register import moment
 from pic.model.secrets import Secret
@@ -40,7 +40,7 @@ from pic.watch.monitor.audit import Audit
 from pic.watch.schedule import EvaluationResult
 
 # The loop that renews the Lease waits for an evaluation, so these are shorter than those of a run.
-TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, answer=5.0)
+TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, response=5.0)
 # The most Secrets that one check asks for, so that tenants cannot multiply the requests.
 SECRETS_A_CHECK = 16
 
@@ -50,16 +50,16 @@ class TargetReading:
     """What the targets hold themselves, or why they could not be read, as in a `RawSnapshot`."""
 
     records: tuple[LiveRecord, ...] | None = None
-    unread: Mapping[str, Unanswered] = field(default_factory=dict)
+    unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
     # Two lists are equal without them, and only they show a password that someone has changed.
-    lock_ids: tuple[Mapping[str, int], ...] = ()
+    credential_ids: tuple[Mapping[str, int], ...] = ()
 
     @classmethod
     def of(cls, raw: RawSnapshot) -> "TargetReading":
         """Return the part of a reading that is of the targets."""
-        ids = tuple(it.lock_ids for it in raw.published.resources) if raw.published else ()
+        ids = tuple(it.credential_ids for it in raw.published.resources) if raw.published else ()
         return cls(raw.records, raw.unread, raw.shadows, raw.published, ids)
 
     def added_to(self, raw: RawSnapshot) -> RawSnapshot:
@@ -86,7 +86,7 @@ class Evaluation:
         deployment: What the stack outputs would record of a run: digest, means and Events.
     """
 
-    verdict: EvaluationResult
+    result: EvaluationResult
     removals: int
     deployment: Mapping[str, object]
 
@@ -174,7 +174,7 @@ class Evaluator:
     def awaited_secrets(self) -> list[tuple[str, str]]:
         """The Secrets of the last plan that are missing, or that serve no lock."""
         known = self._secrets.items()
-        return [key for key, it in known if it.problem or len(it.flaws) == len(LOCKS)]
+        return [key for key, it in known if it.problem or len(it.flaws) == len(CREDENTIALS)]
 
     def check_secrets(self) -> bool:
         """Ask again for some of the awaited Secrets, in turns, and say whether one has changed."""
@@ -226,7 +226,7 @@ class Evaluator:
         if self._evaluation and version == self._version and not self._is_due():
             evaluation = self._compare(self._evaluation)
             # While something differs, each evaluation plans again and so reports its notices.
-            if evaluation.verdict.in_sync:
+            if evaluation.result.in_sync:
                 return evaluation, None
         self._register = listing.read_register(self.transport, self.config.settings)
         objects = {**raw.objects, **self._register, **self._of_operator}
@@ -302,9 +302,9 @@ class Evaluator:
 
     def _compare(self, evaluation: Evaluation) -> Evaluation:
         """Return an evaluation that is in sync only if the same plan is deployed."""
-        in_sync = evaluation.verdict.in_sync and evaluation.deployment == self.deployed
+        in_sync = evaluation.result.in_sync and evaluation.deployment == self.deployed
         in_sync &= not self.full_at or moment(self.transport.now()) < moment(self.full_at)
-        return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
+        return replace(evaluation, result=replace(evaluation.result, in_sync=in_sync))
 
 
 def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluation:
@@ -346,7 +346,7 @@ def _work(context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[s
         [waiting.resource.key for waiting in changes.waiting],
         _records(changes.records),
         changes.register,
-        [[item.ingress.uid, item.what, item.applied] for item in stale],
+        [[write_back.ingress.uid, write_back.what, write_back.applied] for write_back in stale],
         {name: error.kind.value for name, error in context.unread_targets.items()},
     ]
     return hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest()

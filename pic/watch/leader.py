@@ -275,8 +275,8 @@ class Leader:
         return f"{self._collection}/{self.name}"
 
 
-def _lease(answer: object) -> _Lease:
-    raw = mapping(answer, "it")
+def _lease(response: object) -> _Lease:
+    raw = mapping(response, "it")
     kind = text(raw.get("kind"))
     if kind != "Lease":
         raise MalformedError(f"its kind is {kind}" if kind else "it has no kind")

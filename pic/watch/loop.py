@@ -379,21 +379,21 @@ class Loop:
         if self.evaluator.awaited_hosts:
             self._due_at.setdefault("rivals", now + RIVALS_SECONDS)
         self._last_problem = ""
-        verdict = evaluation.verdict
-        self._continue_audit(verdict, plan, is_resync=is_resync, is_current=is_current)
-        self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
+        result = evaluation.result
+        self._continue_audit(result, plan, is_resync=is_resync, is_current=is_current)
+        self.state = schedule.after_evaluation(self.state, now, result, self.intervals)
         if is_resync:
             self.state = schedule.after_resync(self.state, self.clock())
         self._report_targets(were_read=is_current)
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
-        if verdict.in_sync:
+        if result.in_sync:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
 
     def _continue_audit(
-        self, verdict: EvaluationResult, plan: Plan | None, *, is_resync: bool, is_current: bool
+        self, evaluation: EvaluationResult, plan: Plan | None, *, is_resync: bool, is_current: bool
     ) -> None:
         audit = self.evaluator.audit
         if is_resync:
@@ -405,7 +405,7 @@ class Loop:
             # The status of a resync follows its turn, unless the turn takes too long.
             turn_follows = audit.is_busy and not audit.is_late
             is_due = has_turn_ended or (is_resync and not turn_follows)
-            self.publisher.evaluated(verdict, plan, is_resync=is_due)
+            self.publisher.evaluated(evaluation, plan, is_resync=is_due)
             self.publisher.handover = audit.handover(is_current=is_current)
         if is_current:
             self._news.clear()

@@ -109,15 +109,15 @@ class RunSuppression:
     refusal: str = ""
     repeatable: bool = False
 
-    def covers(self, verdict: EvaluationResult, *, resync: bool) -> bool:
+    def covers(self, evaluation: EvaluationResult, *, resync: bool) -> bool:
         """Say whether a verdict gives no reason for a run.
 
         A refusal holds until it becomes a different one, or a host has to close. Work that a run
         could not do, or did twice without effect, is retried at each resync.
         """
-        if self.refusal and not verdict.closes:
-            return verdict.refusal == self.refusal
-        return verdict.work == self.work and not self.repeatable and not resync
+        if self.refusal and not evaluation.closes:
+            return evaluation.refusal == self.refusal
+        return evaluation.work == self.work and not self.repeatable and not resync
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,7 +133,7 @@ class ScheduleState:
         evaluated_at: When the last evaluation took place.
         resynced_at: When the last evaluation took place that was due without a change.
         paused_until: No evaluation starts before this time.
-        verdict: The result of the last evaluation.
+        evaluation: The result of the last evaluation.
         run_wanted: The last evaluation found work for a run.
         earliest_run: No run starts before this time.
         retry_at: When to evaluate again although nothing has changed.
@@ -150,7 +150,7 @@ class ScheduleState:
     evaluated_at: float = -NEVER
     resynced_at: float = -NEVER
     paused_until: float = -NEVER
-    verdict: EvaluationResult = field(default_factory=lambda: EvaluationResult(in_sync=False))
+    evaluation: EvaluationResult = field(default_factory=lambda: EvaluationResult(in_sync=False))
     run_wanted: bool = False
     earliest_run: float = -NEVER
     retry_at: float = NEVER
@@ -170,17 +170,17 @@ def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
     # The end of a run wakes the loop. Before that, the live objects are neither old nor new.
     if state.running or not state.ready:
         return Decision(LoopAction.WAIT)
-    evaluation = _next_evaluation(state, intervals)
-    if now >= evaluation:
+    evaluate_at = _next_evaluation(state, intervals)
+    if now >= evaluate_at:
         return Decision(LoopAction.EVALUATE)
     # A run should include a change that has just come, so the evaluation of the change comes first.
     start = state.earliest_run if state.run_wanted and state.first_change is None else NEVER
-    if state.verdict.removes:
+    if state.evaluation.removes:
         # Another source may be about to take the host over.
         start = max(start, state.settles_at)
     if now >= start:
         return Decision(LoopAction.RUN)
-    return Decision(LoopAction.WAIT, min(evaluation, start))
+    return Decision(LoopAction.WAIT, min(evaluate_at, start))
 
 
 def is_idle(state: ScheduleState, now: float) -> bool:
@@ -258,22 +258,22 @@ def is_resync(state: ScheduleState, now: float, intervals: Intervals) -> bool:
 
 
 def after_evaluation(
-    state: ScheduleState, now: float, verdict: EvaluationResult, intervals: Intervals
+    state: ScheduleState, now: float, evaluation: EvaluationResult, intervals: Intervals
 ) -> ScheduleState:
     """Return the state after an evaluation."""
     resync = is_resync(state, now, intervals)
-    suppressed = state.suppression.covers(verdict, resync=resync)
+    suppressed = state.suppression.covers(evaluation, resync=resync)
     return replace(
         state,
         first_change=None,
         evaluated_at=now,
         settles_at=_quiet_end(state, intervals.quiet, intervals),
         resynced_at=now if resync else state.resynced_at,
-        verdict=verdict,
-        run_wanted=not verdict.in_sync and not suppressed,
+        evaluation=evaluation,
+        run_wanted=not evaluation.in_sync and not suppressed,
         # A change may come before the retry. Its evaluation leaves the retry in place.
         retry_at=NEVER if now >= state.retry_at else state.retry_at,
-        suppression=RunSuppression() if verdict.in_sync else state.suppression,
+        suppression=RunSuppression() if evaluation.in_sync else state.suppression,
     )
 
 
@@ -298,8 +298,8 @@ def after_run_end(
     state: ScheduleState, now: float, report: RunReport, intervals: Intervals
 ) -> ScheduleState:
     """Return the state after a run has ended."""
-    work = state.verdict.work
-    refusal = state.verdict.refusal if report.refused else ""
+    work = state.evaluation.work
+    refusal = state.evaluation.refusal if report.refused else ""
     repeatable = report.exit_code == 0 and work != state.suppression.work
     idle = replace(
         state,

@@ -40,11 +40,11 @@ def test_every_check_passes_for_an_admin(
 
     assert (first.name, "v1." in first.message) == ("cluster", True)
     operator = others.pop(2)
-    assert (operator.name, operator.verdict.value) == ("operator", "pass")
+    assert (operator.name, operator.result.value) == ("operator", "pass")
     assert "CRD" in operator.message, "no Deployment of an operator is there to name"
     # What the cluster has depends on the other tests that share it.
     assert [finding.name for finding in others[3:]] == ["ingresses", "tunnels", "domains"]
-    assert [(it.name, it.verdict.value) for it in others[:3]] == [
+    assert [(it.name, it.result.value) for it in others[:3]] == [
         ("cluster id", "pass"),
         ("CRDs", "pass"),
         ("permissions", "pass"),
@@ -60,13 +60,13 @@ def test_a_user_without_permissions_gets_a_finding_for_each(
 
     findings = examine(control_plane.kubeconfig_for("nobody"), tmp_path, settings)
 
-    assert [(finding.name, finding.verdict.value) for finding in findings[:4]] == [
+    assert [(finding.name, finding.result.value) for finding in findings[:4]] == [
         ("cluster", "pass"),
         ("cluster id", "pass"),
         ("CRDs", "fail"),
         ("operator", "skipped"),
     ]
     for finding, permission in zip(findings[4:-3], permissions_for_up(settings), strict=True):
-        assert finding.verdict.value == ("skipped" if permission.optional else "fail")
+        assert finding.result.value == ("skipped" if permission.optional else "fail")
         assert mentions(finding.message, str(permission), permission.why)
-    assert {finding.verdict.value for finding in findings[-3:]} == {"skipped"}
+    assert {finding.result.value for finding in findings[-3:]} == {"skipped"}

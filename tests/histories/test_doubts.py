@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.backends import SCHEME_WORDS
+from pic.model.backends import SCHEME_ALIASES
 from tests.histories.luck import Luck
 from tests.histories.replaying import new_world
 from tests.histories.steps import Apply, Kill, Set, Up, UseOperator
@@ -188,10 +188,10 @@ def test_the_operator_gets_the_same_doubts():
 
 
 def test_backend_scheme_takes_each_word_of_app_protocol(lab):
-    for number, word in enumerate(SCHEME_WORDS):
+    for number, word in enumerate(SCHEME_ALIASES):
         lab.expose(f"h{number}", backend_scheme=word.upper())
 
     assert deploy(lab) == []
-    for number, scheme in enumerate(SCHEME_WORDS.values()):
+    for number, scheme in enumerate(SCHEME_ALIASES.values()):
         [target] = lab.server.store.targets_of(lab.ids[host(f"h{number}")])
         assert target["method"] == scheme

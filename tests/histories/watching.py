@@ -106,7 +106,7 @@ class Watcher:
         runs, sent = self._runs.count, len(log)
         self.work("whole")
         requests = Counter(map(str, log[sent:]))
-        if self._runs.count > runs or not self._loop.state.verdict.in_sync:
+        if self._runs.count > runs or not self._loop.state.evaluation.in_sync:
             yield "the watcher is not in sync", f"{self._runs.count - runs} more runs"
         elif causes := self._loop.health.causes:
             yield "a watcher that is in sync is not ready", f"{sorted(causes)}"

@@ -129,4 +129,4 @@ def test_the_watcher_starts_a_run_only_for_its_own_address(
     evaluator = evaluator_of(publisher)
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
 
-    assert evaluator.evaluate()[0].verdict.in_sync is in_sync
+    assert evaluator.evaluate()[0].result.in_sync is in_sync

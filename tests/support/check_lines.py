@@ -9,7 +9,7 @@ Outcome = tuple[str, str, int]
 
 def verdicts(findings: Iterable[Finding]) -> list[Outcome]:
     """Return the check, the verdict and the exit code of each finding."""
-    return [(it.name, it.verdict.value, it.exit_code) for it in findings]
+    return [(it.name, it.result.value, it.exit_code) for it in findings]
 
 
 def words(*findings: Finding) -> list[str]:

@@ -5,7 +5,7 @@ from itertools import cycle, islice
 from pic.model.notices import (
     Ending,
     Held,
-    HostFate,
+    HostOutcome,
     Notice,
     Reason,
     Ref,
@@ -94,7 +94,7 @@ def shown(count: int, title: str = "What stack prod exposes") -> ExposureReport:
                 WEB,
                 Ending.REFUSED,
                 Stop(Reason.NO_RULES, "it has no rules"),
-                (HostFate("", Ending.REFUSED),),
+                (HostOutcome("", Ending.REFUSED),),
             ),
         ),
         past,

@@ -14,8 +14,8 @@ from pic.core.errors import PiholeError
 from pic.model.files import FilesRead, SkippedFile
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, Maker, Snapshot, Unanswered
-from pic.planning.sources import locks
+from pic.model.plan import LiveRecord, Maker, Snapshot, UnresponsiveTarget
+from pic.planning.sources import credentials
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
@@ -82,7 +82,7 @@ def raw_snapshot(scenario: Scenario) -> RawSnapshot:
     if "piholeProblem" in scenario:
         url = str(scenario["settings"]["piholeUrl"])
         return replace(
-            raw, unread={"pihole": Unanswered(url, PiholeError(scenario["piholeProblem"]))}
+            raw, unread={"pihole": UnresponsiveTarget(url, PiholeError(scenario["piholeProblem"]))}
         )
     if "piholeRecords" in scenario:
         records = tuple(map(_live_record, scenario["piholeRecords"]))
@@ -97,7 +97,8 @@ def with_secrets(snapshot: Snapshot, scenario: Scenario, settings: Settings) -> 
     bodies = {path_of(it["name"], it["namespace"]): secret(**it) for it in scenario["secrets"]}
     transport = SimpleNamespace(get=lambda path: bodies.get(path, {}))
     return replace(
-        snapshot, secrets=secrets.read_all(transport, locks.needed_secrets(snapshot, settings))
+        snapshot,
+        secrets=secrets.read_all(transport, credentials.needed_secrets(snapshot, settings)),
     )
 
 

@@ -148,7 +148,9 @@ def _end(
     bookkeeping = counting.of_result(result)[1]
     if is_destroy:
         # A destroy imports what the state lacks only in order to delete it.
-        changed = {word: count for word, count in changed.items() if word == "delete"}
+        changed = {
+            operation: count for operation, count in changed.items() if operation == "delete"
+        }
     if output.options.verbose and (counts := counts_as_text(bookkeeping)):
         output.line(f"Of the register, the providers and the stack itself: {counts}.")
     if result.error:
@@ -165,13 +167,13 @@ def _end(
         )
     done = counts_as_text(changed) or "nothing changed"
     plan = context.plan
-    verdict = "Done"
+    outcome = "Done"
     warnings = len(_warnings(plan, plan.notices))
     refused = 0 if is_destroy else context.refused_count
     remaining = deploying.left_open(warnings, len(result.changes.held), refused)
     if context.unread_targets and not is_destroy:
-        verdict = f"Incomplete without {' and '.join(context.unread_targets)}"
-    output.line(f"{verdict}: {', '.join([done, *remaining])}.", logs.INFO)
+        outcome = f"Incomplete without {' and '.join(context.unread_targets)}"
+    output.line(f"{outcome}: {', '.join([done, *remaining])}.", logs.INFO)
     _raise_unread(result, said=_said_unread(output, context, is_destroy=is_destroy))
 
 
@@ -403,4 +405,4 @@ def _failure(result: DeployResult) -> FailedError:
         summary += "; the others are done"
     message = "\n".join([f"{summary}:", *causes(failures)])
     # The engine never got a host that was withheld, so no line of the log names it.
-    return FailedError(message) if result.withheld else LoggedError(message, summary)
+    return FailedError(message) if result.deferred else LoggedError(message, summary)

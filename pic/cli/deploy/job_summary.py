@@ -55,11 +55,11 @@ def _undone(context: RunContext) -> Iterator[tuple[str, str]]:
     # A deployment keeps no full log, and so no account of its sources.
     plan = plan_steps.plan_for(context.config, context.snapshot, FullDecisionLog())
     for source in plan.sources:
-        for fate in source.hosts:
-            if fate.ending in (Ending.REFUSED, Ending.HELD):
-                state = accounts.state(fate, accounts.ALL_LIVE)
-                why = f"{state} for {source.about.title}. {sentence(fate.stop.message)}"
-                yield visible(fate.host or "a rule without a host"), visible(why)
+        for outcome in source.hosts:
+            if outcome.ending in (Ending.REFUSED, Ending.HELD):
+                state = accounts.state(outcome, accounts.ALL_LIVE)
+                why = f"{state} for {source.about.title}. {sentence(outcome.stop.message)}"
+                yield visible(outcome.host or "a rule without a host"), visible(why)
 
 
 def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:

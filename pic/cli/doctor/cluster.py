@@ -106,7 +106,7 @@ def _depending(
 def _register(transport: Transport, settings: Settings) -> Iterator[Finding]:
     if namespace := register_namespace(settings):
         finding = register.examine(transport, namespace)
-        if finding.verdict is not CheckStatus.PASS:
+        if finding.result is not CheckStatus.PASS:
             yield finding
 
 

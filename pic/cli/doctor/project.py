@@ -172,7 +172,7 @@ def _brings_pic(root: Path) -> bool:
 def _problem(python: Path, context: DoctorContext) -> str:
     try:
         # Pulumi lists the packages with pip.
-        answer = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
+        result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
             [python, "-c", _MISSING, "pic", "pulumi", "pulumi_kubernetes", "pip"],
             cwd=context.root,
             env=context.environment,
@@ -184,4 +184,4 @@ def _problem(python: Path, context: DoctorContext) -> str:
         )
     except (OSError, subprocess.SubprocessError):
         return "has no working Python"
-    return f"lacks {', '.join(answer.stdout.split())}" if answer.stdout.strip() else ""
+    return f"lacks {', '.join(result.stdout.split())}" if result.stdout.strip() else ""

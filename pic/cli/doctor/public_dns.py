@@ -38,8 +38,8 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
         return
     asked = _sample(hosts)
     address = parse_ip(pangolin)
-    answers = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
-    expected = frozenset([str(address)]) if address else answers.get(pangolin)
+    addresses_by_host = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
+    expected = frozenset([str(address)]) if address else addresses_by_host.get(pangolin)
     if expected is None:
         yield skipped(NAME, f"the resolver did not answer for {pangolin}, the name of Pangolin")
     elif not expected:
@@ -48,7 +48,7 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
     else:
         shown = pangolin if address else _with_addresses(pangolin, expected)
         rest = f". pic looked up {len(asked)} of {len(hosts)} hosts" if hosts[MOST_HOSTS:] else ""
-        found = {host: answers.get(host) for host in asked}
+        found = {host: addresses_by_host.get(host) for host in asked}
         yield from _compared(found, expected, plan, f"Pangolin at {shown}{rest}")
 
 
@@ -64,16 +64,19 @@ def _sample(hosts: Sequence[str]) -> list[str]:
 
 
 def _compared(
-    answers: Mapping[str, frozenset[str] | None], expected: frozenset[str], plan: Plan, where: str
+    addresses_by_host: Mapping[str, frozenset[str] | None],
+    expected: frozenset[str],
+    plan: Plan,
+    where: str,
 ) -> Iterator[Finding]:
     records = {(it.host, it.ip) for it in plan.records}
     right = 0
     wrong = []
     local = []
-    unanswered = []
-    for host, found in answers.items():
+    without_response = []
+    for host, found in addresses_by_host.items():
         if found is None:
-            unanswered.append(host)
+            without_response.append(host)
         elif _agree(found, expected):
             right += 1
         elif any((host, ip) in records for ip in found):
@@ -94,7 +97,7 @@ def _compared(
         yield passed(NAME, f"{count} to {where}")
     reasons = {
         "pic's record in Pi-hole hides the public record of": local,
-        "the resolver did not answer for": unanswered,
+        "the resolver did not answer for": without_response,
     }
     yield from (skipped(NAME, f"{why} {groups.listed(it)}") for why, it in reasons.items() if it)
 

@@ -5,14 +5,14 @@ from collections.abc import Mapping
 
 from pic.cli.manual.help_tables import WIDTH
 from pic.core import wording
-from pic.model.reasons import Fate, Level, Reason
+from pic.model.reasons import Level, Reason, ReasonOutcome
 
 _KINDS: Mapping[Level, str] = {Level.WARNING: "warning", Level.NORMAL: "remark"}
-_FATES: Mapping[Fate, str] = {
-    Fate.DELETED: "If this affects the whole of a host that is already exposed, pic removes it.",
-    Fate.HELD: "If this affects the whole of a host that is already exposed, it stays as it is.",
+_OUTCOMES: Mapping[ReasonOutcome, str] = {
+    ReasonOutcome.DELETED: "If this affects the whole of a host that is already exposed, pic removes it.",
+    ReasonOutcome.HELD: "If this affects the whole of a host that is already exposed, it stays as it is.",
 }
-_FATE_BY_ADDRESS = (
+_OUTCOME_BY_ADDRESS = (
     "If a machine has a new address, its host stays as it is while its old addresses are allowed."
     " Otherwise pic removes the path, or the whole host."
 )
@@ -37,9 +37,9 @@ def paragraphs_about(reason: Reason) -> list[str]:
     advice = reason.advice
     paragraphs = [advice.cause]
     if reason is Reason.EXTERNAL_NAME_REFUSED:
-        paragraphs.append(_FATE_BY_ADDRESS)
-    elif advice.fate in _FATES:
-        paragraphs.append(_FATES[advice.fate])
+        paragraphs.append(_OUTCOME_BY_ADDRESS)
+    elif advice.outcome in _OUTCOMES:
+        paragraphs.append(_OUTCOMES[advice.outcome])
     paragraphs.append(f"What to do: {advice.remedy}")
     return paragraphs
 

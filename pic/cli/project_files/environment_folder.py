@@ -55,7 +55,7 @@ def repair(root: Path) -> Iterator[str]:
 def other_pic(folder: Path) -> str:
     """Say that an environment has another pic; empty if it has this one, or does not tell."""
     try:
-        answer = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
+        result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
             [folder / "bin" / "python", "-I", "-c", _WHERE],
             stdin=subprocess.DEVNULL,
             capture_output=True,
@@ -63,7 +63,7 @@ def other_pic(folder: Path) -> str:
             timeout=_SECONDS,
             check=True,
         )
-        package = answer.stdout.strip()
+        package = result.stdout.strip()
         theirs = installed_version(Path(package)) if package else ""
     except (OSError, subprocess.SubprocessError):
         return ""
@@ -102,7 +102,7 @@ def _make(folder: Path) -> None:
 
 def _install_pip(folder: Path) -> None:
     # venv's own `with_pip` hides the reason of a failure, and on Debian it ends the process.
-    answer = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
+    result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
         [folder / "bin" / "python", "-I", "-m", "ensurepip", "--default-pip"],
         stdin=subprocess.DEVNULL,
         capture_output=True,
@@ -110,6 +110,6 @@ def _install_pip(folder: Path) -> None:
         errors="replace",
         check=False,
     )
-    if answer.returncode:
-        reason = answer.stderr.strip().rpartition("\n")[2]
+    if result.returncode:
+        reason = result.stderr.strip().rpartition("\n")[2]
         raise OSError(None, f"ensurepip failed: {reason}", str(folder))

@@ -73,8 +73,8 @@ def account_name(stack: str, settings: Settings) -> str:
     name = short_name(stack)
     # Two stacks may share a name, and not every name of a stack is valid in Kubernetes.
     digest = hashlib.sha256(f"{name}/{settings.stack_id}".encode()).hexdigest()
-    words = re.findall(r"[a-z0-9]+", name[:40].lower())
-    return "-".join(["pic-job", *words, digest[:8]])
+    name_parts = re.findall(r"[a-z0-9]+", name[:40].lower())
+    return "-".join(["pic-job", *name_parts, digest[:8]])
 
 
 def permissions(settings: Settings, state_namespace: str) -> list[Permission]:

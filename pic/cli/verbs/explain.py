@@ -158,13 +158,13 @@ def _not_given(about: Ref, given: frozenset[Ref], component: str) -> SettingsErr
 
 
 def _explained(
-    explainer: Explainer, about: Ref | None, word: str, whose: str
+    explainer: Explainer, about: Ref | None, argument: str, whose: str
 ) -> tuple[SourceAccount | None, list[Explanation]]:
     """Return the Ingress that a user asks about, if any, and the explanation of each host."""
     try:
         source = _source(explainer, about) if about else None
         known = explainer.hosts | explainer.foreign_hosts
-        names = explainer.hosts_of(source) if source else [_host(known, word, whose)]
+        names = explainer.hosts_of(source) if source else [_host(known, argument, whose)]
     except SettingsError:
         if not explainer.snapshot.unread:
             raise
@@ -175,19 +175,23 @@ def _explained(
     return source, [explainer.explain(name) for name in names]
 
 
-def _named(words: Sequence[str]) -> Ref | None:
+def _named(arguments: Sequence[str]) -> Ref | None:
     """Return the Ingress or the route that a user asks about; None for a host."""
-    if len(words) == 1 and words[0].count("/") == 2 and words[0].partition("/")[0].lower() in KINDS:
+    if (
+        len(arguments) == 1
+        and arguments[0].count("/") == 2
+        and arguments[0].partition("/")[0].lower() in KINDS
+    ):
         # As the output `hosts` names a source.
-        words = words[0].split("/", 1)
-    kind = KINDS.get(words[0].lower())
+        arguments = arguments[0].split("/", 1)
+    kind = KINDS.get(arguments[0].lower())
     if kind is None:
-        if len(words) > 1:
+        if len(arguments) > 1:
             raise SettingsError(
                 [f"{wording.command('explain')} takes either one host or ingress NAMESPACE/NAME"]
             )
         return None
-    namespace, slash, name = words[1].partition("/") if len(words) == 2 else ("", "", "")
+    namespace, slash, name = arguments[1].partition("/") if len(arguments) == 2 else ("", "", "")
     if not (namespace and slash and name) or "/" in name:
         raise SettingsError(
             [

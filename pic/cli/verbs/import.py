@@ -90,7 +90,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     found = importing.run(request, _controllers, partial(common.say, options))
 
     flags = ["--stack", options.stack] if options.stack else []
-    flags += [word for pair in options.config for word in ("--config", pair)]
+    flags += [argument for pair in options.config for argument in ("--config", pair)]
     flags += ["--site", sites] if sites else []
     flags += ["--namespace", options.namespace] if options.namespace else []
     steps = import_report.next_steps(found, flags, options.stack, _new_file(), is_new=not stack)

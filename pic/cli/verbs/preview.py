@@ -78,10 +78,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     state.obstacles.refuse(stack)
     # The engine is asked about what the report shows, even if the guard refuses that.
     whole = EnginePass.previewing(FinalPlan(context, state, RunMode.PIC))
-    answer = preview(engine, whole, repair.stale_before_deployment(whole.context, state))
+    result = preview(engine, whole, repair.stale_before_deployment(whole.context, state))
     code = reporting.deliver(comparison.replanned(whole.context).review, options, environment)
-    _say_if_agreed(options, whole.context, state, answer)
-    failures = answer.outcome.failures
+    _say_if_agreed(options, whole.context, state, result)
+    failures = result.outcome.failures
     if failures and code != RefusedError.exit_code:
         lines = ["a deployment would fail for these resources:", *conclusion.causes(failures)]
         raise FailedError("\n".join(lines))
@@ -89,10 +89,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 
 def _say_if_agreed(
-    options: argparse.Namespace, context: RunContext, state: StackState, answer: Preview
+    options: argparse.Namespace, context: RunContext, state: StackState, result: Preview
 ) -> None:
-    found = agreement.compare(context, answer, _in_a_second_pass(context, state))
-    removals = repair.unplanned_removals(context.snapshot, context.plan, answer.outcome)
+    found = agreement.compare(context, result, _in_a_second_pass(context, state))
+    removals = repair.unplanned_removals(context.snapshot, context.plan, result.outcome)
     replaced = {live.host for live in removals}
     differences = {
         "the engine would replace these, so they are away for a moment": replaced,
@@ -103,8 +103,8 @@ def _say_if_agreed(
     for text, names in differences.items():
         if names:
             logs.log(logs.WARN, f"{text}: {listed(sorted(names))}")
-    if not any(differences.values()) and not answer.outcome.failures:
-        changed, _ = counting.split(answer.outcome, context.changes.names)
+    if not any(differences.values()) and not result.outcome.failures:
+        changed, _ = counting.split(result.outcome, context.changes.names)
         common.say(options, f"the engine agrees: {counts_as_text(changed) or 'nothing to do'}")
 
 

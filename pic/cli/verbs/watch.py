@@ -209,13 +209,22 @@ def _shared(options: argparse.Namespace) -> list[str]:
 
 
 def _settings(options: argparse.Namespace) -> list[str]:
-    return [word for pair in options.config for word in ("--config", pair)]
+    return [argument for pair in options.config for argument in ("--config", pair)]
 
 
 def _page_command(options: argparse.Namespace, stack: str, file: Path) -> list[str]:
     """Return the command that writes the exposure page to a file."""
-    words = ["page", "--stack", stack, "--last", PAGE_DEPLOYMENTS, "--out", str(file), "--quiet"]
-    return [sys.executable, "-m", "pic", *words, "--quick", *_shared(options)]
+    arguments = [
+        "page",
+        "--stack",
+        stack,
+        "--last",
+        PAGE_DEPLOYMENTS,
+        "--out",
+        str(file),
+        "--quiet",
+    ]
+    return [sys.executable, "-m", "pic", *arguments, "--quick", *_shared(options)]
 
 
 def _publish_command(
@@ -224,8 +233,8 @@ def _publish_command(
     """Return the command that publishes the status; empty if this watcher publishes none."""
     if not (_publishes(options, environment) and register_namespace(config.settings)):
         return []
-    words = ["status", "--stack", stack, "--publish", "--quiet"]
-    return [sys.executable, "-m", "pic", *words, *_shared(options)]
+    arguments = ["status", "--stack", stack, "--publish", "--quiet"]
+    return [sys.executable, "-m", "pic", *arguments, *_shared(options)]
 
 
 def _publishes(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:

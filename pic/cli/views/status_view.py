@@ -147,8 +147,8 @@ class Shown:
         # A hold has its own lines below, with its digest.
         holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
         asked = [it for it in self.asked if (it["state"], it["host"], it["reason"]) not in holds]
-        fates = [fate for source in self.sources for fate in source.hosts]
-        kept = {fate.host for fate in fates if fate.is_kept}
+        outcomes = [outcome for source in self.sources for outcome in source.hosts]
+        kept = {outcome.host for outcome in outcomes if outcome.is_kept}
         # The rows of their records say that already.
         asked = [
             it for it in asked if it["host"] not in self.dns_only or it["state"] not in _UNSEEN
@@ -167,7 +167,7 @@ class Shown:
                 view.width,
                 none="" if self.unread or self.records else none,
                 whole=self.is_direct,
-                waiting=accounts.find_waiting(fates, self.held),
+                waiting=accounts.find_waiting(outcomes, self.held),
             ),
             record_view.as_text(self.records, view.width),
             _asked(asked, kept, view.width),

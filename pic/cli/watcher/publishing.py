@@ -37,7 +37,7 @@ from pic.watch.status.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
 _RESYNCS = 3
 _LEAST_VALID = timedelta(minutes=2)
 # The watcher's next run ends this process, which must have said by then that a target hangs.
-_TIMEOUTS = ReadTimeouts(lock=10.0, connect=5.0, answer=10.0)
+_TIMEOUTS = ReadTimeouts(lock=10.0, connect=5.0, response=10.0)
 
 
 def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:

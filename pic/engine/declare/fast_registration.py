@@ -99,7 +99,7 @@ def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) 
         request.replacement_trigger.string_value = declaration.trigger
     request.object.update(declaration.inputs)
     try:
-        answer = stalls.call(monitor.RegisterResource, request, declaration.patience)
+        response = stalls.call(monitor.RegisterResource, request, declaration.patience)
     except grpc.RpcError as error:
         handle_grpc_error(error)
-    return bool(answer.result == resource_pb2.SUCCESS)
+    return bool(response.result == resource_pb2.SUCCESS)

@@ -19,7 +19,7 @@ from pic.planning.sources import deletions
 # An object is named at the second look that finds it going, since most go within a second.
 PAUSE_SECONDS = 3.0
 # A run may delete thousands of objects. Those that are gone leave the queue, and the rest rotates.
-OBJECTS_A_LOOK = 20
+OBJECTS_A_POLL = 20
 
 
 def report(
@@ -36,9 +36,9 @@ def report(
     def begin() -> None:
         loop.run_in_executor(None, look, transport, queue).add_done_callback(end)
 
-    def end(looked: "asyncio.Future[list[str]]") -> None:
-        if not looked.cancelled():
-            for message in looked.result():
+    def end(polled: "asyncio.Future[list[str]]") -> None:
+        if not polled.cancelled():
+            for message in polled.result():
                 tell(message)
             schedule()
 
@@ -48,8 +48,8 @@ def report(
 def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
     """Read the next objects, and return a message for each that was going at the last look too."""
     messages = []
-    looked = [queue.popleft() for _ in range(min(len(queue), OBJECTS_A_LOOK))]
-    for before in looked:
+    polled = [queue.popleft() for _ in range(min(len(queue), OBJECTS_A_POLL))]
+    for before in polled:
         now: LiveResource | None = before
         # The engine reports a cluster that does not answer.
         with suppress(StatusError, ClusterError):

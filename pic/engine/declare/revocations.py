@@ -50,12 +50,12 @@ def _kept_open(kept: Spec, asked: Spec | None) -> Iterator[str]:
     wanted = asked.policy
     policy = kept.policy
     parts = {it.part for it in widenings(wanted, policy)}
-    yield from (words for part, words in _LEFT.items() if part in parts)
+    yield from (description for part, description in _LEFT.items() if part in parts)
     for part in sorted(parts.intersection((*MEMBERS, Part.EMAILS))):
         dropped = sorted({*getattr(policy, part)} - {*(getattr(wanted, part) or ())})
         yield f"admits {', '.join(dropped)}, which its Ingress no longer names"
     # That includes the old value of one that was rotated.
-    if policy.locks.items() - wanted.locks.items():
+    if policy.credentials.items() - wanted.credentials.items():
         yield "accepts a password or a PIN that its Ingress no longer names"
     if parts:
         yield "lacks the login that its Ingress asks for"

@@ -321,7 +321,7 @@ def _write_backs(
     context: RunContext, failed: Collection[str], checks: Checks
 ) -> Sequence[write_backs.WriteBack]:
     changes = context.changes
-    unsure = {*failed, *context.withheld}
+    unsure = {*failed, *context.deferred}
     if checks.may_skip:
         unsure |= stack_outputs.written(changes).union(live.host for live in changes.removed)
     return write_backs.stale(

@@ -14,7 +14,7 @@ import grpc
 import pulumi
 
 # A step may wait long for its turn, so what counts is whether the engine answers any call.
-_answered = 0.0
+_last_response_time = 0.0
 
 
 def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
@@ -24,33 +24,36 @@ def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
         pulumi.RunError: The engine has answered no registration for `patience` seconds.
         grpc.RpcError: The call failed.
     """
-    global _answered  # noqa: PLW0603 - the threads of all targets and components share it
+    global _last_response_time  # noqa: PLW0603 - the threads of all targets and components share it
     if not isinstance(register, grpc.UnaryUnaryMultiCallable):
         return register(request)  # Pulumi's mocks answer at once
     pending = register.future(request)
     began = time.monotonic()
-    while (left := max(began, _answered) + patience - time.monotonic()) > 0:
+    while (left := max(began, _last_response_time) + patience - time.monotonic()) > 0:
         try:
-            answer = pending.result(left)
+            response = pending.result(left)
         except grpc.FutureTimeoutError:
             continue
-        _answered = time.monotonic()
-        return answer
+        _last_response_time = time.monotonic()
+        return response
     pending.cancel()
     raise pulumi.RunError(_stalled(request.name, patience))
 
 
 async def watch(registration: Awaitable[object], name: str, patience: float) -> None:
     """Wait for a registration of the SDK, and report it if it stalls. The SDK cannot cancel one."""
-    global _answered  # noqa: PLW0603 - as in `call`
+    global _last_response_time  # noqa: PLW0603 - as in `call`
     pending = asyncio.ensure_future(registration)
     began = time.monotonic()
-    while not pending.done() and (left := max(began, _answered) + patience - time.monotonic()) > 0:
+    while (
+        not pending.done()
+        and (left := max(began, _last_response_time) + patience - time.monotonic()) > 0
+    ):
         await asyncio.wait([pending], timeout=left)
     if not pending.done():
         pulumi.log.warn(f"{_stalled(name, patience)}. This run will not end until you interrupt it")
     await pending
-    _answered = time.monotonic()
+    _last_response_time = time.monotonic()
 
 
 def _stalled(name: str, patience: float) -> str:

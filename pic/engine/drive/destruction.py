@@ -158,7 +158,7 @@ class Destruction:
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
         context = kept_resources.withhold(with_own_records(self.context, state), state)
         # Nothing is made here, so no host waits.
-        context = replace(context, withheld={})
+        context = replace(context, deferred={})
         context = read_settings(context, removal.removed)
         unread.refuse(context.unread_targets, self.given_up)
         # What is deleted already must not come back.

@@ -75,11 +75,13 @@ def up(
         engine.untaint(tainted)
         warn(taints.removed(tainted))
         state = replace(state, tainted=frozenset())
-    released = migration.released(engine, context, state, tell)
+    migrated_state = migration.released(engine, context, state, tell)
     try:
         context = write_record.begin(context, write_record.LOG, keeps_reasons=True)
         whole = EnginePass(context, state, final)
-        result = Passes(engine, whole, tell, full or not settings.full_hours).run(released, outputs)
+        result = Passes(engine, whole, tell, full or not settings.full_hours).run(
+            migrated_state, outputs
+        )
         # After an error, a host may only have been imported.
         done = (
             result.outcome.done - result.unfinished if result.outcome and not result.error else ()
@@ -88,7 +90,7 @@ def up(
         write_record.end(context, result.reasons, done, write_record.LOG, is_whole=is_whole)
     finally:
         _prune(engine, settings, warn)
-    if released.pending and is_whole:
+    if migrated_state.pending and is_whole:
         _drop_pending(engine, warn)
     return result
 

@@ -30,8 +30,8 @@ class Engine(Stack):
     def up_targeted(self, program: Program, urns: Collection[str]) -> Outcome:
         """Deploy only these resources, and keep all others in the state; raises as `up` does."""
         # Without any target, the engine would delete all that the program leaves out.
-        targets = sorted(urns) or [NO_RESOURCE]
-        return self._run("up", program=program, target=targets, message=self.message)
+        targeted_urns = sorted(urns) or [NO_RESOURCE]
+        return self._run("up", program=program, target=targeted_urns, message=self.message)
 
     def preview(self, program: Program) -> Outcome:
         """Run the program and return what `up` would do; raises as `up` does."""

@@ -178,8 +178,8 @@ def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) 
         if not done.changed:
             raise
         error = raised
-    withheld = kept_resources.failures(context.withheld)
-    return DeployResult(changes, done, context.unread_targets, error, withheld)
+    deferred = kept_resources.failures(context.deferred)
+    return DeployResult(changes, done, context.unread_targets, error, deferred)
 
 
 def counted(count: int) -> str:

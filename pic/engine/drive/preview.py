@@ -109,11 +109,11 @@ class _Attempts:
         """Run the engine once: for the stale resources alone, if there are any."""
         from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
-        targets = set(map(_key, stale))
+        stale_keys = set(map(_key, stale))
         groups = []
         for group in scope.declarations(self.whole.context):
-            if targets:
-                chosen = [it for it in group.resources if (group.token, it.name) in targets]
+            if stale_keys:
+                chosen = [it for it in group.resources if (group.token, it.name) in stale_keys]
             else:
                 chosen = [
                     it for it in group.resources if (group.token, it.name) not in self.left_out

@@ -55,37 +55,37 @@ def refuse(environment: Mapping[str, str]) -> None:
         raise SettingsError([": ".join(found)])
 
 
-def operation(words: Sequence[str] | None) -> str:
+def operation(argv: Sequence[str] | None) -> str:
     """Return the operation on a command line of the CLI, without aliases; empty if it has none."""
-    for before, word in pairwise(("", *(words or ()))):
-        if word in _OPERATIONS and before not in _WITH_VALUE:
-            return _OPERATIONS[word]
+    for before, argument in pairwise(("", *(argv or ()))):
+        if argument in _OPERATIONS and before not in _WITH_VALUE:
+            return _OPERATIONS[argument]
     return ""
 
 
-def stack_flags(words: Sequence[str] | None) -> str:
+def stack_flags(argv: Sequence[str] | None) -> str:
     """Return the flag with which a command line of the CLI names its stack; empty without one."""
-    for before, word in pairwise(("", *(words or ()))):
-        if before in ("-s", "--stack") or word.startswith("--stack="):
-            return f"--stack {word.removeprefix('--stack=')}"
+    for before, argument in pairwise(("", *(argv or ()))):
+        if before in ("-s", "--stack") or argument.startswith("--stack="):
+            return f"--stack {argument.removeprefix('--stack=')}"
     return ""
 
 
-def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
+def may_skip(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
     """Say whether a plain `pulumi up` may skip steps.
 
     Args:
-        words: Its command line; None if that is unknown.
+        argv: Its command line; None if that is unknown.
         environment: Its environment.
     """
     # Words without an operation are those of some other process, such as a wrapper.
-    if not words or not operation(words):
+    if not argv or not operation(argv):
         return True
-    return any(map(_FLAG.match, words)) or bool(variables(environment))
+    return any(map(_FLAG.match, argv)) or bool(variables(environment))
 
 
-def may_refresh(words: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
+def may_refresh(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
     """Say whether a command line or a variable may ask for a refresh, as `may_skip` does."""
-    if not words or not operation(words):
+    if not argv or not operation(argv):
         return True
-    return any(map(_REFRESH.match, words)) or bool(environment.get("PULUMI_OPTION_REFRESH"))
+    return any(map(_REFRESH.match, argv)) or bool(environment.get("PULUMI_OPTION_REFRESH"))

@@ -133,8 +133,8 @@ class Stack:
             return exported
         if checkpoint.is_absent(self.backend, self.stack):
             return None
-        answer = self.run_cli("stack", "export")
-        return None if answer.code == NO_STACK else _json(checked(answer).stdout)
+        result = self.run_cli("stack", "export")
+        return None if result.code == NO_STACK else _json(checked(result).stdout)
 
     def _state_in(self, content: bytes) -> StackState | None:
         exported = self._exported(content)
@@ -215,18 +215,18 @@ class Stack:
 
     def run_cli(self, *arguments: str) -> CommandResult:
         """Run a command of the CLI for this stack, and once more after an unreadable lock."""
-        answer = self._run_cli(arguments)
-        if answer.code != 0 and self.remove_unreadable_locks(answer.stderr):
+        result = self._run_cli(arguments)
+        if result.code != 0 and self.remove_unreadable_locks(result.stderr):
             return self._run_cli(arguments)
-        return answer
+        return result
 
     def _run_cli(self, arguments: tuple[str, ...]) -> CommandResult:
         command = [*arguments, "--stack", self.stack]
-        answer = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
+        result = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
         self.check_interrupted()
-        if answer.code != 0:
-            self.check_whole(answer.stderr)
-        return answer
+        if result.code != 0:
+            self.check_whole(result.stderr)
+        return result
 
     def judge(self) -> "Judge":
         """Return what decides now which locks of the stack are dead."""
@@ -271,8 +271,8 @@ class Stack:
             )
 
 
-def _json(answer: str) -> Raw:
+def _json(output: str) -> Raw:
     try:
-        return mapping(json.loads(answer or "{}"), "the answer of pulumi")
+        return mapping(json.loads(output or "{}"), "the answer of pulumi")
     except (ValueError, MalformedError) as error:
         raise EngineError(f"pulumi did not answer with JSON: {error}") from error

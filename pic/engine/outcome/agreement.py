@@ -51,7 +51,7 @@ def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Ag
     outcome = preview.outcome
     failed = set(map(host_of, outcome.failed_urns))
     planned = changes.names - failed
-    unchecked = planned & {*preview.skipped, *later, *context.withheld}
+    unchecked = planned & {*preview.skipped, *later, *context.deferred}
 
     wanted = context.plan.hosts
     wanted.update(map(record_id, context.plan.records))

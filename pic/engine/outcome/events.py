@@ -22,7 +22,7 @@ _GAVE_UP = "gave up {}. Kubernetes deletes the object once its finalizers are re
 RATE_LIMITED_SECONDS = 60
 UNREGISTERED = "the register could not be written, so pic changed no host and no DNS record"
 UNCHANGED = ("same", "read", "refresh")
-WORDS = {
+OPERATION_LABELS = {
     "create": "created",
     "create-replacement": "replaced",
     "delete": "deleted",
@@ -87,9 +87,9 @@ class Failure:
         return cls(host, message, target, kind, _pause(kind, seconds))
 
 
-def _guessed_class(answer: str) -> FailureClass:
+def _guessed_class(message: str) -> FailureClass:
     for name, pattern in _CLASSES:
-        if re.search(pattern, answer, re.IGNORECASE):
+        if re.search(pattern, message, re.IGNORECASE):
             return FailureClass(name)
     return FailureClass.TEMPORARY
 
@@ -363,11 +363,11 @@ def without_colours(message: str) -> str:
 
 def counts_as_text(counts: Mapping[str, int]) -> str:
     """Return the number of changes of each operation as text, such as `3 created, 1 deleted`."""
-    by_word: Counter[str] = Counter()
+    by_label: Counter[str] = Counter()
     for op, count in counts.items():
         if op not in REPLACEMENT_PARTS:
-            by_word[WORDS.get(op, op)] += count
-    return ", ".join(f"{count} {word}" for word, count in sorted(by_word.items()))
+            by_label[OPERATION_LABELS.get(op, op)] += count
+    return ", ".join(f"{count} {label}" for label, count in sorted(by_label.items()))
 
 
 @dataclass(frozen=True, slots=True)
@@ -380,7 +380,7 @@ class DeployResult:
         unread_targets: The targets that did not answer, with the reason. pic leaves what they hold
             as it is.
         error: Why a pass was aborted, or could not start after an earlier one changed something.
-        withheld: The hosts that the run could not make, because Kubernetes is still deleting the
+        deferred: The hosts that the run could not make, because Kubernetes is still deleting the
             object that has them.
         full_at: When a full pass has to check the targeted ones, in RFC 3339; empty for never.
         unexpected: What a full pass has changed that a targeted one would have missed.
@@ -390,14 +390,14 @@ class DeployResult:
     outcome: Outcome | None = None
     unread_targets: Mapping[str, TargetError] = field(default_factory=dict)
     error: PicError | None = None
-    withheld: tuple[Failure, ...] = ()
+    deferred: tuple[Failure, ...] = ()
     full_at: str = ""
     unexpected: tuple[str, ...] = ()
 
     @property
     def failures(self) -> tuple[Failure, ...]:
         """The resources that failed, and those that wait for an object to go."""
-        return (*(self.outcome.failures if self.outcome else ()), *self.withheld)
+        return (*(self.outcome.failures if self.outcome else ()), *self.deferred)
 
     @property
     def unfinished(self) -> frozenset[str]:

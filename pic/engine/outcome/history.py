@@ -144,7 +144,11 @@ def _absent(after: StackState) -> dict[str, HostEntry]:
         for it in after.config_maps
         if (data := mapping(it.get("data"), "data"))
     )
-    return {host: it for each in register.read(rests).values() for host, it in each.hosts.items()}
+    return {
+        host: it
+        for stack_register in register.read(rests).values()
+        for host, it in stack_register.hosts.items()
+    }
 
 
 def _explained(happening: Happening, entry: HostEntry | None, *, is_after_gap: bool) -> Happening:

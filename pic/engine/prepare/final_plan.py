@@ -159,7 +159,7 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
     untracked = repair.untracked_hosts(context.changes, state)
     context = read_settings(context, (*untracked, *_may_lose_block(context, state)))
     # This compares again, and would count a host as removed that an edit has left out.
-    context = forced_updates.with_locks(context, state)
+    context = forced_updates.with_credentials(context, state)
     if unread_register.is_unread(context):
         context = unread_register.without_inferred(context, state)
     context = kept_resources.withhold(context, state, refreshes=mode is RunMode.PULUMI)

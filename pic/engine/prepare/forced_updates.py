@@ -18,37 +18,41 @@ from pic.targets import registry as targets
 
 
 def _locked(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
-    lives = {it.key: it for it in context.snapshot.live if it.lock_ids and not it.policy.shared}
+    lives = {
+        it.key: it for it in context.snapshot.live if it.credential_ids and not it.policy.shared
+    }
     for resource in context.plan.resources:
-        if resource.spec.access.locks and resource.key in lives:
+        if resource.spec.access.credentials and resource.key in lives:
             yield resource, lives[resource.key]
 
 
-def with_locks(context: RunContext, state: StackState) -> RunContext:
+def with_credentials(context: RunContext, state: StackState) -> RunContext:
     """Compare again with the locks for which the state vouches: the provider goes by those."""
     snapshot = context.snapshot
     label = context.config.label
     before = snapshot.writes.get(label, NO_WRITES)
-    lock_ids = dict(before.lock_ids)
+    credential_ids = dict(before.credential_ids)
     unconfirmed = dict(before.unconfirmed)
     memory = context.memory
     for resource, live in _locked(context):
         entry = state.resources.get(resource.host)
-        noted = lock_ids.pop(live.pangolin_id, {})
+        noted = credential_ids.pop(live.pangolin_id, {})
         vouched = (
             _vouched(resource, entry) if entry and entry.pangolin_id == live.pangolin_id else {}
         )
         ids = {}
-        for lock in resource.spec.access.locks.keys() & live.lock_ids.keys():
-            now = live.lock_ids[lock]
-            if vouched.get(lock) == now or noted.get(lock, now) != now:
-                ids[lock] = vouched.get(lock) or noted[lock]
-            elif lock in vouched and lock not in noted and memory.is_confirmed(live.host):
-                ids[lock] = vouched[lock]
+        for credential in resource.spec.access.credentials.keys() & live.credential_ids.keys():
+            now = live.credential_ids[credential]
+            if vouched.get(credential) == now or noted.get(credential, now) != now:
+                ids[credential] = vouched.get(credential) or noted[credential]
+            elif (
+                credential in vouched and credential not in noted and memory.is_confirmed(live.host)
+            ):
+                ids[credential] = vouched[credential]
             else:
                 unconfirmed.setdefault(resource.host, memory.access_to_clear(resource.host))
-        lock_ids |= {live.pangolin_id: ids} if ids else {}
-    writes = replace(before, lock_ids=lock_ids, unconfirmed=unconfirmed)
+        credential_ids |= {live.pangolin_id: ids} if ids else {}
+    writes = replace(before, credential_ids=credential_ids, unconfirmed=unconfirmed)
     if writes == before:
         return context
     snapshot = replace(
@@ -61,9 +65,10 @@ def with_locks(context: RunContext, state: StackState) -> RunContext:
 def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
     """Return the id of each lock that the engine has written from the Secret that is planned."""
     return {
-        lock: number
-        for lock, stamp in resource.spec.access.locks.items()
-        if entry.stamps.get(lock) == stamp and (number := integer(entry.lock_ids.get(lock)))
+        credential: number
+        for credential, stamp in resource.spec.access.credentials.items()
+        if entry.stamps.get(credential) == stamp
+        and (number := integer(entry.credential_ids.get(credential)))
     }
 
 

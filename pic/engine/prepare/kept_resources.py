@@ -213,9 +213,9 @@ def _without_waiting(context: RunContext, state: StackState) -> RunContext:
         return context
     planned = {resource.host: resource for resource in context.plan.resources}
     ready = tuple(planned[host] for host in planned if host not in blockers)
-    withheld = {host: blockers[host] for host in planned if host in blockers}
+    deferred = {host: blockers[host] for host in planned if host in blockers}
     plan = replace(context.plan, resources=ready)
-    return _keeping(replace(context, plan=plan, withheld=withheld), state, blockers)
+    return _keeping(replace(context, plan=plan, deferred=deferred), state, blockers)
 
 
 def _keeping(context: RunContext, state: StackState, names: Collection[str]) -> RunContext:
@@ -232,9 +232,9 @@ def _keeping(context: RunContext, state: StackState, names: Collection[str]) -> 
     return replace(context, kept={it: sorted(kept[it], key=by_name) for it in kept})
 
 
-def failures(withheld: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
+def failures(deferred: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
     """Return the hosts that wait as failures, each with the object that it waits for."""
-    return tuple(Failure(host, _message(live)) for host, live in sorted(withheld.items()))
+    return tuple(Failure(host, _message(live)) for host, live in sorted(deferred.items()))
 
 
 def _message(live: LiveResource) -> str:

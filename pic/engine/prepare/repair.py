@@ -15,7 +15,7 @@ from pic.core import wording
 from pic.core.json_values import Raw, mapping
 from pic.engine.outcome.events import Outcome
 from pic.model import serialise
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import (
     KIND,
@@ -55,7 +55,7 @@ def declared_in_pangolin(context: RunContext) -> Mapping[str, Raw]:
     asked = (
         it
         for it in context.plan.resources
-        if it.host in changing or it.spec.access.private or it.spec.access.locks
+        if it.host in changing or it.spec.access.private or it.spec.access.credentials
     )
     plan = replace(context.plan, resources=tuple(asked))
     declared = targets.of_hosts(settings).declare(plan, context.snapshot, settings)
@@ -127,15 +127,17 @@ def stale(
 
 def relocked(state: StackState, published: Published | None) -> dict[str, list[str]]:
     """Return the locks of pic to which others have given a value, by Pulumi name."""
-    live = {row.id: row.lock_ids for row in (published.resources if published else ())}
+    live = {row.id: row.credential_ids for row in (published.resources if published else ())}
     found = {
         name: [
-            lock for lock, now in live[it.pangolin_id].items() if it.lock_ids.get(lock, now) != now
+            credential
+            for credential, now in live[it.pangolin_id].items()
+            if it.credential_ids.get(credential, now) != now
         ]
         for name, it in state.resources.items()
-        if it.lock_ids and it.pangolin_id in live
+        if it.credential_ids and it.pangolin_id in live
     }
-    return {name: locks for name, locks in found.items() if locks}
+    return {name: credentials for name, credentials in found.items() if credentials}
 
 
 def _lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
@@ -258,13 +260,13 @@ def adopting(plan: Plan, untracked: Sequence[LiveResource], state: StackState) -
         if not name or name in taken:
             name = "/".join([live.host, *live.key])
         taken.add(name)
-        declared[name] = _without_locks(replace(live_form(live), host=name, leaves=True))
+        declared[name] = _without_credentials(replace(live_form(live), host=name, leaves=True))
     return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
 
 
-def _without_locks(resource: Resource) -> Resource:
+def _without_credentials(resource: Resource) -> Resource:
     """Leave the locks of what only comes to be deleted: their Secrets may be gone already."""
-    unnamed: dict[str, Any] = dict.fromkeys(LOCKS)
+    unnamed: dict[str, Any] = dict.fromkeys(CREDENTIALS)
     access = replace(resource.spec.access, **unnamed)
     return replace(resource, spec=replace(resource.spec, access=access))
 

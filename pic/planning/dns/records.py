@@ -35,7 +35,7 @@ from pic.planning.sources import deletions
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 
-_MAKER_IN_WORDS = {
+_MAKER_DESCRIPTIONS = {
     Maker.UNKNOWN: "which pic did not create",
     Maker.OTHER_STACK: "which pic created for another stack of this cluster",
     Maker.OTHER_CLUSTER: "which pic created in another cluster",
@@ -90,7 +90,7 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
     # Earlier releases gave all stacks of a cluster one `legacy` marker, so assume another stack.
     makers = [Maker.OTHER_STACK if other.legacy else other.maker for other in others]
     maker = max(makers)  # Another pic ranks above an unknown maker, since it wants the host too.
-    made_by = _MAKER_IN_WORDS[maker]
+    made_by = _MAKER_DESCRIPTIONS[maker]
     if stack and maker is Maker.OTHER_STACK:
         made_by = f"which pic created for stack {stack}"
     message = f"Pi-hole has {record.host} with {addresses}, {made_by}"

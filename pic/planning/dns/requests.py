@@ -41,8 +41,8 @@ _Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 _HOSTS_AND_TARGET_IP = frozenset({"hosts", "target-ip"})
 
 # Other words for the address and for the hosts, as `simplified` returns them.
-_ADDRESS_WORDS = frozenset({"ip", "ips", "ipv4", "ipv6", "address", "addresses", "addr"})
-_HOST_WORDS = ("host", "domain", "name", "dns")
+_ADDRESS_SYNONYMS = frozenset({"ip", "ips", "ipv4", "ipv6", "address", "addresses", "addr"})
+_HOST_SYNONYMS = ("host", "domain", "name", "dns")
 
 
 @lru_cache(maxsize=4096)
@@ -108,14 +108,14 @@ def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
 
 
 def _with_meant_names(
-    keys: Iterable[str], meant_name: Callable[[str], str | None]
+    keys: Iterable[str], guess_name: Callable[[str], str | None]
 ) -> Iterator[tuple[str, str]]:
     """Yield each mistaken key with the annotation that it stands for, sorted by key.
 
-    `meant_name` returns the name of that annotation, or None for a key that is no mistake.
+    `guess_name` returns the name of that annotation, or None for a key that is no mistake.
     """
     for key in sorted(keys):
-        name = meant_name(key)
+        name = guess_name(key)
         if name is not None:
             yield key, name
 
@@ -129,13 +129,13 @@ def _hint(name: str) -> str:
 
 def _nearest(name: str) -> str:
     """Return the DNS annotation that an unknown name reads like, without prefix; else ""."""
-    word = simplified(name)
-    if word in _ADDRESS_WORDS or word.startswith(("target", "ipaddr")):
+    simple_name = simplified(name)
+    if simple_name in _ADDRESS_SYNONYMS or simple_name.startswith(("target", "ipaddr")):
         return "target-ip"
-    if word.startswith(_HOST_WORDS):
+    if simple_name.startswith(_HOST_SYNONYMS):
         return "hosts"
     known = {simplified(it): it for it in NAMES}
-    near = get_close_matches(word, known, n=1)
+    near = get_close_matches(simple_name, known, n=1)
     return known[near[0]] if near else ""
 
 

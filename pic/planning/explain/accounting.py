@@ -12,7 +12,7 @@ from pic.model.notices import (
     NO_STOP,
     Ending,
     Held,
-    HostFate,
+    HostOutcome,
     Ignored,
     Reason,
     Ref,
@@ -94,10 +94,10 @@ class Accountant:
         about = ingress.about
         key = ingress.key
         if self._log.last(Selected, key):
-            fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NO_HOSTS),)
-            return _account_from_hosts(about, fates, ingress.origin)
-        if fates := tuple(self._record_fates(key)):
-            return _account_from_hosts(about, fates, ingress.origin)
+            outcomes = tuple(self.fates(key)) or (HostOutcome("", Ending.REFUSED, _NO_HOSTS),)
+            return _account_from_hosts(about, outcomes, ingress.origin)
+        if outcomes := tuple(self._record_fates(key)):
+            return _account_from_hosts(about, outcomes, ingress.origin)
         stop = self._desired.ignored.get(key)
         # pic ignores the Ingress, but visitors of an exposed host reach its paths anyway.
         if stop and (reached := self._log.every(ReachedThrough, key)):
@@ -111,10 +111,10 @@ class Accountant:
         """
         about = Ref(ingress.kind, ingress.namespace, ingress.name)
         stop = Stop(Reason.INVALID_OBJECT, ingress.problem)
-        fates = tuple(self.fates(about.key)) or (HostFate("", Ending.REFUSED, stop),)
-        return _account_from_hosts(about, fates, "")
+        outcomes = tuple(self.fates(about.key)) or (HostOutcome("", Ending.REFUSED, stop),)
+        return _account_from_hosts(about, outcomes, "")
 
-    def fates(self, key: Key) -> Iterator[HostFate]:
+    def fates(self, key: Key) -> Iterator[HostOutcome]:
         """Yield the outcome for each host of the Ingress with this key, each host once.
 
         The hosts that it did not get come first. They count as ignored, and not as refused, if the
@@ -123,13 +123,13 @@ class Accountant:
         refused = self._refused_hosts.get(key, {})
         for host, stop in refused.items():
             ending = Ending.IGNORED if stop.reason in _SOLVER_OR_CANARY else Ending.REFUSED
-            yield HostFate(host, ending, stop)
+            yield HostOutcome(host, ending, stop)
         claimed = {claim.host: claim.ingress for claim in self._log.every(Claim, key)}
         for host, ingress in claimed.items():
             if host not in refused:
                 yield self._fate(host, ingress)
 
-    def _record_fates(self, key: Key) -> Iterator[HostFate]:
+    def _record_fates(self, key: Key) -> Iterator[HostOutcome]:
         """Yield what became of each host for which an Ingress requests DNS records.
 
         The host is exposed if the Ingress owns a planned record of it, held if a record stays as it
@@ -141,37 +141,41 @@ class Accountant:
             records = self._records.get(host, ())
             owners = (owner for record in records if not record.held for owner in record.owners)
             if any(owner.about.key == key for owner in owners):
-                yield HostFate(host, Ending.EXPOSED)
+                yield HostOutcome(host, Ending.EXPOSED)
                 continue
             is_held = any(record.held for record in records)
             stop = refused.get(host, NO_STOP)
             # Kept means that the record stays because of a problem, and waits for no approval.
             is_kept = is_held and not any(record_id(it) in self._held for it in records)
-            yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
+            yield HostOutcome(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
-    def _fate(self, host: str, ingress: Ingress) -> HostFate:
+    def _fate(self, host: str, ingress: Ingress) -> HostOutcome:
         """Return whether a host that an Ingress has claimed is exposed, held or refused."""
         obstacle = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
         # A change of the host waits for an approval.
         if held_change := self._held.get(host):
-            return HostFate(host, Ending.HELD, held_change.stop)
+            return HostOutcome(host, Ending.HELD, held_change.stop)
         if resource is None:
-            return HostFate(host, Ending.REFUSED, obstacle)
+            return HostOutcome(host, Ending.REFUSED, obstacle)
         # The host stays as it is live because of a problem, and waits for no approval.
         if resource.held:
-            return HostFate(host, Ending.HELD, obstacle, is_kept=True)
+            return HostOutcome(host, Ending.HELD, obstacle, is_kept=True)
         # The host is planned for other Ingresses only, for example while this one is being deleted.
         if ingress.owner not in resource.owners:
-            return HostFate(host, Ending.REFUSED, obstacle)
-        return HostFate(host, Ending.EXPOSED)
+            return HostOutcome(host, Ending.REFUSED, obstacle)
+        return HostOutcome(host, Ending.EXPOSED)
 
 
-def _account_from_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> SourceAccount:
+def _account_from_hosts(
+    about: Ref, outcomes: tuple[HostOutcome, ...], origin: str
+) -> SourceAccount:
     """Return the outcome of a source from the outcomes of its hosts.
 
     The source gets the best outcome, and the stop of the first host that is not exposed.
     """
-    ending = best(fate.ending for fate in fates)
-    stop = next((fate.stop for fate in fates if fate.ending is not Ending.EXPOSED), NO_STOP)
-    return SourceAccount(about, ending, stop, fates, origin=origin)
+    ending = best(outcome.ending for outcome in outcomes)
+    stop = next(
+        (outcome.stop for outcome in outcomes if outcome.ending is not Ending.EXPOSED), NO_STOP
+    )
+    return SourceAccount(about, ending, stop, outcomes, origin=origin)

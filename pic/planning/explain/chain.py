@@ -54,7 +54,7 @@ class Chains:
         published = snapshot.published or Published()
 
         self._sites = {it.id: it for it in published.sites}
-        self._targets = {it.id: it.targets for it in published.resources}
+        self._backends_by_resource = {it.id: it.targets for it in published.resources}
 
     @cached_property
     def _routes(self) -> "ProxyRoutes":
@@ -134,7 +134,9 @@ class Chains:
 
     def _online_sites(self, live: LiveResource) -> Iterator[Step]:
         """Yield a step for each online site of a host. `pic status` reports the offline sites."""
-        for number in sorted({it.site for it in self._targets.get(live.pangolin_id, ())}):
+        for number in sorted(
+            {it.site for it in self._backends_by_resource.get(live.pangolin_id, ())}
+        ):
             site = self._sites.get(number)
             if site is None or not site.online:
                 continue
@@ -172,8 +174,8 @@ class Chains:
         if not live.spec.targets:
             yield Step(Link.SERVICE, State.NOT_CHECKED, "pic sees no backend to follow")
         protocol = live.port.protocol.upper() if live.port else "TCP"
-        for target in live.spec.targets:
-            yield from self._services.at(target, protocol)
+        for backend in live.spec.targets:
+            yield from self._services.at(backend, protocol)
 
 
 def _of_absent(explained: Explanation) -> Iterator[Step]:

@@ -16,7 +16,7 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Ingress, Key
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
-from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop, Verdict
+from pic.model.notices import Ending, Held, HostOutcome, Notice, Ref, SourceAccount, Stop, Verdict
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
@@ -87,7 +87,7 @@ class HostIndex:
         ingresses: The Ingresses by namespace and name.
         sources: What became of each Ingress, by its namespace and name.
         spellings: For each Ingress, its normalised hosts, each with its first spelling.
-        fates: What became of a host at each Ingress with a rule for it.
+        outcomes: What became of a host at each Ingress with a rule for it.
         resources: The planned resource of each host.
         held: The held changes of each host.
         live_by_key: The live objects, by namespace and name.
@@ -103,7 +103,7 @@ class HostIndex:
         self.spellings: Mapping[Key, Mapping[str, str]] = {
             it.key: _host_spellings(it) for it in snapshot.ingresses
         }
-        self.fates = _grouped(self._fates(plan.sources))
+        self.outcomes = _grouped(self._fates(plan.sources))
         self.resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         # For a DNS record, holds and failures name an id such as `app.example.com/A`, not a host.
         self.held = _grouped((it.host.partition("/")[0], it) for it in plan.held)
@@ -117,17 +117,17 @@ class HostIndex:
 
     def _fates(
         self, sources: Sequence[SourceAccount]
-    ) -> Iterator[tuple[str, tuple[SourceAccount, HostFate]]]:
+    ) -> Iterator[tuple[str, tuple[SourceAccount, HostOutcome]]]:
         """Yield each host with every Ingress that names it, and the outcome at that Ingress."""
         for source in sources:
             # Reversed, so that the first outcome counts if a host has several.
-            by_host = {fate.host: fate for fate in reversed(source.hosts)}
+            by_host = {outcome.host: outcome for outcome in reversed(source.hosts)}
             # An ignored Ingress has no outcomes by host, so each host in its rules gets one.
             if source.ending is Ending.IGNORED:
                 for host in self.spellings.get(source.about.key, ()):
-                    by_host.setdefault(host, HostFate(host, Ending.IGNORED, source.stop))
-            for host, fate in by_host.items():
-                yield host, (source, fate)
+                    by_host.setdefault(host, HostOutcome(host, Ending.IGNORED, source.stop))
+            for host, outcome in by_host.items():
+                yield host, (source, outcome)
 
 
 def _host_spellings(ingress: Ingress) -> Mapping[str, str]:
@@ -185,7 +185,7 @@ _DEFAULTS = Settings()
 _BEST_FIRST = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
 DEFAULT = "default"
 LIVE = "live object"
-_LOCK_OF_ANNOTATION = {name: lock for lock, name in SECRET_REFS.items()}
+_CREDENTIAL_OF_ANNOTATION = {name: credential for credential, name in SECRET_REFS.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,14 +205,14 @@ class PathFact:
         written: The path as the Ingress has it.
         scheme_origin: The annotation or setting that decided between HTTP and HTTPS.
         problem: Why the path cannot be used; empty if it can.
-        target: The planned backend; None if the path cannot be used.
+        backend: The planned backend; None if the path cannot be used.
     """
 
     written: str
     ingress: Ref
     scheme_origin: str = ""
     problem: str = ""
-    target: Backend | None = None
+    backend: Backend | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,7 +222,7 @@ class Claimant:
     source: SourceAccount
     rule: str
     facts: tuple[Fact, ...]
-    fate: HostFate
+    outcome: HostOutcome
 
 
 @dataclass(frozen=True, slots=True)
@@ -290,7 +290,7 @@ class Explanation(HostOrPort):
     @property
     def is_kept(self) -> bool:
         """Whether pic leaves the live host unchanged because of a problem in its sources."""
-        return bool(self.claimants) and self.claimants[0].fate.is_kept
+        return bool(self.claimants) and self.claimants[0].outcome.is_kept
 
     @property
     def is_unknown(self) -> bool:
@@ -359,7 +359,7 @@ class Explainer:
         """Every host that the plan, an Ingress, a live object or the register names."""
         index = self._index
         named = (host for hosts in index.spellings.values() for host in hosts)
-        parts = (index.fates, index.resources, index.changes, index.records, self.register)
+        parts = (index.outcomes, index.resources, index.changes, index.records, self.register)
         return frozenset(chain(named, self._unserved_dns_sources, *parts)) - {""}
 
     @cached_property
@@ -376,8 +376,8 @@ class Explainer:
 
         In a stack that manages no DNS, the names for which it asks for a record are added too.
         """
-        hosts_with_fate = [fate.host for fate in source.hosts if fate.host]
-        hosts = hosts_with_fate or list(self._index.spellings.get(source.about.key, ()))
+        hosts_with_outcome = [outcome.host for outcome in source.hosts if outcome.host]
+        hosts = hosts_with_outcome or list(self._index.spellings.get(source.about.key, ()))
         if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
             hosts += [it for it in self._record_names(ingress) if it not in hosts]
         return hosts
@@ -387,7 +387,7 @@ class Explainer:
         index = self._index
         # The sources that ask for the host, beginning with the one that gets it.
         claimants = tuple(
-            sorted(self._claimants(host), key=lambda it: _BEST_FIRST.index(it.fate.ending))
+            sorted(self._claimants(host), key=lambda it: _BEST_FIRST.index(it.outcome.ending))
         )
         resource = index.resources.get(host)
         change = index.changes.get(host)
@@ -397,8 +397,8 @@ class Explainer:
         ending = Ending.HELD if held_changes else None
         stop = Stop()
         if claimants:
-            ending = claimants[0].fate.ending
-            stop = claimants[0].fate.stop
+            ending = claimants[0].outcome.ending
+            stop = claimants[0].outcome.stop
         elif change and change.action is Action.REMOVE:
             stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
 
@@ -446,13 +446,13 @@ class Explainer:
 
     def _claimants(self, host: str) -> Iterator[Claimant]:
         """Yield each Ingress that has a rule for a host, with its class and its outcome."""
-        for source, fate in self._index.fates.get(host, ()):
-            if self.snapshot.hosts_unread and fate.ending is Ending.IGNORED:
+        for source, outcome in self._index.outcomes.get(host, ()):
+            if self.snapshot.hosts_unread and outcome.ending is Ending.IGNORED:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
             claim = next((it for it in self.log.every(Claim, key) if it.host == host), None)
             rule = claim.rule_host if claim else self._index.spellings.get(key, {}).get(host, host)
-            yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
+            yield Claimant(source, rule, tuple(self._class_facts(key)), outcome)
 
     def _class_facts(self, key: Key) -> Iterator[Fact]:
         """Yield the values that decide whether pic selects a source: class, Gateway, `enabled`.
@@ -565,11 +565,11 @@ class Explainer:
             return
         for route in routing.routes:
             # `method` is the backend's scheme. Without one, no origin of a scheme is shown.
-            origin = route.scheme_origin if route.target.method else ""
+            origin = route.scheme_origin if route.backend.method else ""
             is_default_scheme = self.settings.backend_scheme == _DEFAULTS.backend_scheme
             if is_default_scheme and origin == wording.setting("backendScheme"):
                 origin = DEFAULT
-            yield PathFact(route.written, route.ingress.about, origin, target=route.target)
+            yield PathFact(route.written, route.ingress.about, origin, backend=route.backend)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 
@@ -610,23 +610,25 @@ def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> I
             if key in ingress.annotations:
                 lines = (ingress.annotations[key] or "").splitlines()
                 value = ", ".join(filter(None, map(str.strip, lines)))[: annotations.MOST_SHOWN]
-                if name in _LOCK_OF_ANNOTATION:
-                    value = _secret(_LOCK_OF_ANNOTATION[name], claim, resource)
+                if name in _CREDENTIAL_OF_ANNOTATION:
+                    value = _secret(_CREDENTIAL_OF_ANNOTATION[name], claim, resource)
                 yield Fact(name, value, f"annotation {key} of {ingress.about.short}")
 
 
-def _secret(lock: str, claim: Claim, resource: Resource | None) -> str:
+def _secret(credential: str, claim: Claim, resource: Resource | None) -> str:
     """Name the Secret of a password, a PIN or a basic login, with its version if it is planned.
 
-    `lock` says which of the three. For an invalid annotation the text is `cannot be used`. Its
+    `credential` says which of the three. For an invalid annotation the text is `cannot be used`. Its
     value is never quoted, because it may contain the password itself.
     """
-    requested_lock = claim.options.access.locks.get(lock)
-    if requested_lock is None:
+    requested_credential = claim.options.access.credentials.get(credential)
+    if requested_credential is None:
         return "cannot be used"
-    requested_stamp = Stamp.of(requested_lock)
+    requested_stamp = Stamp.of(requested_credential)
     if resource:
-        planned_stamp = Stamp.of(resource.spec.access.locks.get(lock, requested_lock))
+        planned_stamp = Stamp.of(
+            resource.spec.access.credentials.get(credential, requested_credential)
+        )
         if planned_stamp.secret == requested_stamp.secret:
             return planned_stamp.title
     return requested_stamp.title

@@ -22,7 +22,7 @@ from pic.planning.sources.foreign import backends, foreign_annotations, peers
 from pic.planning.sources.foreign.foreign_annotations import ORIGINS, ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from pic.planning.sources.paths import PathSyntax
-from pic.settings.fields import GatewayEntry, GatewayTarget, SourceName
+from pic.settings.fields import GatewayDestination, GatewayEntry, SourceName
 from pic.settings.parse import ForeignProtection, Settings
 
 _ANY_GATEWAY = GatewayEntry("*/*")
@@ -256,7 +256,7 @@ class _Mover:
             source = replace(route, annotations=merged_annotations)
             options = claiming.route_options(source, inherited, self._settings)
             # With this target in `pic:gateways`, requests bypass the Gateway and its filters.
-            if listener.entry.target is GatewayTarget.ROUTES:
+            if listener.entry.target is GatewayDestination.ROUTES:
                 options = claiming.with_gateway_protections(
                     options, source, [listener], self._settings
                 )

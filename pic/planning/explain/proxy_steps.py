@@ -26,13 +26,13 @@ def through(
     object.
     """
     noun = virtual_host.proxy.noun
-    for target in live.spec.targets:
+    for proxy_backend in live.spec.targets:
         # The last step says how far a request gets.
-        *_, last = services.at(target)
+        *_, last = services.at(proxy_backend)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     # The sources that ask pic for this host. The proxy may also serve other objects under it.
     own_sources = {
-        it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED
+        it.source.about for it in explained.claimants if it.outcome.ending is not Ending.IGNORED
     }
     yield from map(virtual_host.outage, sorted(own_sources & virtual_host.outages.keys()))
     # A bare route names a host, but no backend.

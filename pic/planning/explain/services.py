@@ -26,19 +26,19 @@ class Services:
             (it.namespace, it.name): it.problem for it in snapshot.unreadable if it.kind == SERVICE
         }
 
-    def at(self, target: Backend, protocol: str = "TCP") -> Iterator[Step]:
+    def at(self, backend: Backend, protocol: str = "TCP") -> Iterator[Step]:
         """Yield whether the Service behind a backend's address exists, and has ready endpoints.
 
-        `target.ip` is a DNS name such as `web.apps.svc`. Any other address gives one unchecked
+        `backend.ip` is a DNS name such as `web.apps.svc`. Any other address gives one unchecked
         step.
         """
-        found = next(iter(services_at([target.ip])), None)
+        found = next(iter(services_at([backend.ip])), None)
         if found is None:
-            message = f"{target.ip}:{target.port} is not the address of a Service"
+            message = f"{backend.ip}:{backend.port} is not the address of a Service"
             yield Step(Link.SERVICE, State.NOT_CHECKED, message)
             return
         service = self._services.get((found.namespace, found.service))
-        number = target.port
+        number = backend.port
         if service and service.headless:
             # A headless Service resolves to its pods, so the backend has the pods' port. Find the
             # Service port with that targetPort.

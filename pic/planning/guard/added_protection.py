@@ -27,7 +27,7 @@ from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.hosts import access_merge, effective_access
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.sources import annotations, locks, selection
+from pic.planning.sources import annotations, credentials, selection
 
 
 def add(
@@ -116,11 +116,12 @@ def _requested_protection(
     if request.snapshot.schema.access and belongs_to_host:
         if options.access.emails:
             requested = requested.setting(Part.EMAILS, options.access.emails)
-        for lock, secret_name in options.access.locks.items():
+        for credential, secret_name in options.access.credentials.items():
             # `flaw` says why the Secret cannot be used. Such a lock is skipped.
-            if not locks.flaw(lock, secret_name, secrets, request.settings):
+            if not credentials.flaw(credential, secret_name, secrets, request.settings):
                 requested = requested.setting(
-                    Part(lock), locks.stamp(lock, secret_name, secrets, host.entry.access)
+                    Part(credential),
+                    credentials.stamp(credential, secret_name, secrets, host.entry.access),
                 )
     if requested.has_login or not may_use_admin_login:
         return requested

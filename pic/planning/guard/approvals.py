@@ -68,7 +68,7 @@ class Approvals:
         That digest does not cover a password, PIN or basic authentication from another namespace's
         Secret. Such a change also has the verdict `MOVED`, but its own digest.
         """
-        is_move = change.verdict is Verdict.MOVED and not change.locks_from_other_namespace
+        is_move = change.verdict is Verdict.MOVED and not change.credentials_from_other_namespace
         return is_move and change.subject.id in self._approved_moves
 
     def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:

@@ -51,21 +51,23 @@ class _Loss:
     """What is lost with a resource; false if pic can make it again.
 
     Attributes:
-        words: What pic has found, such as "its password".
+        descriptions: What pic has found, such as "its password".
         read_failure: Why there may be more.
     """
 
-    words: tuple[str, ...] = ()
+    descriptions: tuple[str, ...] = ()
     read_failure: str = ""
 
     def __bool__(self) -> bool:
-        return bool(self.words or self.read_failure)
+        return bool(self.descriptions or self.read_failure)
 
     def __str__(self) -> str:
         """Return what a deletion does, as in "would lose its password"."""
         losses = []
-        if self.words:
-            losses.append(f"would lose {enumerated(self.words)}, which pic cannot make again")
+        if self.descriptions:
+            losses.append(
+                f"would lose {enumerated(self.descriptions)}, which pic cannot make again"
+            )
         if self.read_failure:
             losses.append(f"may lose what pic failed to read ({self.read_failure})")
         return ", and ".join(losses)
@@ -73,7 +75,7 @@ class _Loss:
     @property
     def in_digest(self) -> tuple[str, ...]:
         """What an approval covers. The text of a failure may differ from run to run."""
-        return (*self.words, "unread") if self.read_failure else self.words
+        return (*self.descriptions, "unread") if self.read_failure else self.descriptions
 
 
 class Deletions:
@@ -141,7 +143,7 @@ class Deletions:
         unread = ("whatever pic failed to read",) if loss.read_failure else ()
         reason = (
             f"{change.reason}. If you approve, that namespace gets the host's resource with"
-            f" {enumerated((*loss.words, *unread))}"
+            f" {enumerated((*loss.descriptions, *unread))}"
         )
         return replace(change, reason=reason, loses=loss.in_digest)
 
@@ -216,8 +218,8 @@ class Deletions:
         if live is None or not live.is_observed or live.port:
             return _Loss()
         self.at_stake.add(host.id)
-        words = tuple(hand_made.in_words(live, self._request.memory))
-        return _Loss(words=words, read_failure=live.read_failure)
+        descriptions = tuple(hand_made.in_words(live, self._request.memory))
+        return _Loss(descriptions=descriptions, read_failure=live.read_failure)
 
     def _held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
         """Return the held deletion of a host that is closed in the meantime."""

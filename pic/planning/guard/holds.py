@@ -143,9 +143,9 @@ class PlanBuilder:
             if host is None or not host.is_moving:
                 continue
             # These are the locks that it has, and those that the interrupted write was to remove.
-            locks = {*resource.spec.access.locks, *host.locks_to_clear}
-            if locks or host.has_former_backend:
-                self.put(host.id, _blocked_without_locks(resource, host, sorted(locks)))
+            credentials = {*resource.spec.access.credentials, *host.credentials_to_clear}
+            if credentials or host.has_former_backend:
+                self.put(host.id, _blocked_without_locks(resource, host, sorted(credentials)))
                 message = (
                     f"{host.id} is blocked, because its move to namespace {host.owners[0]} was"
                     " interrupted. pic finishes the move once the host has no other problem"
@@ -153,15 +153,17 @@ class PlanBuilder:
                 notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
 
 
-def _blocked_without_locks(resource: Resource, host: HostSubject, locks: Sequence[str]) -> Hold:
+def _blocked_without_locks(
+    resource: Resource, host: HostSubject, credentials: Sequence[str]
+) -> Hold:
     """Return a host as withheld: blocked, and with the named locks removed.
 
     After an interrupted move, nobody knows which namespace has set those locks.
     """
     policy = replace(resource.spec.policy, blocked=True)
-    for lock in locks:
+    for credential in credentials:
         # Should someone lift the block, visitors still meet a login.
-        policy = replace(policy.setting(Part(lock), None), sso=True)
+        policy = replace(policy.setting(Part(credential), None), sso=True)
     blocked = replace(resource, spec=resource.spec.with_policy(policy))
     # The run declares the blocked host, while the register remembers the approved access.
     return Hold(blocked, Withheld(blocked, host.approved))
@@ -188,7 +190,7 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
     if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):
         # If a lock would come from the Secret of another namespace, the planned access contains
         # it. So none of that access is deployed.
-        if any(it.locks_from_other_namespace for it in changes):
+        if any(it.credentials_from_other_namespace for it in changes):
             return as_it_is(host)
         return _hold_move(resource, host)
     return _hold_in_part(resource, host, changes)
@@ -201,14 +203,16 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
     backends or the protection of a live resource and there is none, nothing is declared.
     """
     # These locks would come from the Secret of another namespace.
-    locks_from_other_namespace = [lock for it in changes for lock in it.locks_from_other_namespace]
+    credentials_from_other_namespace = [
+        credential for it in changes for credential in it.credentials_from_other_namespace
+    ]
     held_parts = frozenset(part for it in changes for part in it.parts)
     wanted = effective_access.after(resource, host.current)
-    if locks_from_other_namespace:
+    if credentials_from_other_namespace:
         # The guard judged the access with these locks in place. Without them, any other part could
         # let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
-        wanted = _without_locks(resource, host, locks_from_other_namespace)
+        wanted = _without_locks(resource, host, credentials_from_other_namespace)
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
     # `tokens` name the routes or filters at a proxy, such as Traefik, that a change is about.
     has_change_at_proxy = any(it.tokens for it in changes)
@@ -220,7 +224,7 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
     allowed = wanted.taking(host.approved, held_parts)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (
-        locks_from_other_namespace or any(it.ignores_limit for it in changes)
+        credentials_from_other_namespace or any(it.ignores_limit for it in changes)
     ):
         # A new resource would get a copy of the protection that others had set. pic would count the
         # copy as its own, and the settings may let pic remove that without an approval.
@@ -245,17 +249,19 @@ def _hold_move(resource: Resource, host: HostSubject) -> Hold:
     return _hold_widenings(live_form(host.live), host, allowed=host.approved, wanted=wanted)
 
 
-def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
-    """Return the policy that a host would have if its resource did not ask for `locks`.
+def _without_locks(
+    resource: Resource, host: HostSubject, credentials: Sequence[Part]
+) -> AccessPolicy:
+    """Return the policy that a host would have if its resource did not ask for `credentials`.
 
     A lock that someone else has set stays as it is live. A lock that pic has set is removed.
     """
     # `surviving` is the live access that stays in Pangolin when the resource is written.
     live_policy = replace(effective_access.surviving(resource, host.current), managed=frozenset())
-    policy = effective_access.after(resource, host.current).taking(live_policy, locks)
+    policy = effective_access.after(resource, host.current).taking(live_policy, credentials)
     # `managed` has the parts of a policy that pic sets.
-    for lock in host.approved.managed.intersection(locks):
-        policy = policy.setting(lock, None)
+    for credential in host.approved.managed.intersection(credentials):
+        policy = policy.setting(credential, None)
     return policy
 
 
@@ -294,8 +300,8 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     if is_private and (not spec.targets or private.unsupported_backends(spec.access, spec.targets)):
         return kept
     access = Access(private=True) if is_private else NO_ACCESS
-    targets = tuple(replace(it, health=None) for it in spec.targets)
-    return replace(kept, spec=replace(spec, access=access, targets=targets))
+    backends = tuple(replace(it, health=None) for it in spec.targets)
+    return replace(kept, spec=replace(spec, access=access, targets=backends))
 
 
 def _hold_widenings(
@@ -320,14 +326,16 @@ def _hold_widenings(
     # even if the new policy lacks it.
     if live and effective_access.keeps(resource, live):
         policy = replace(policy, managed=policy.managed | allowed.managed)
-    spec = resource.spec.with_policy(_without_unwritable_locks(policy, wanted, resource, host))
+    spec = resource.spec.with_policy(
+        _without_unwritable_credentials(policy, wanted, resource, host)
+    )
     declared = replace(resource, spec=spec)
     # This is the access that Pangolin would enforce once `declared` is written.
     in_force = effective_access.after(declared, live)
     # `sso` may replace a whitelist without an approval, unless the host has a lock too. So the hold
     # would end by itself in the next run if it dropped that lock.
-    drops_lock = bool(policy.locks.keys() - in_force.locks.keys())
-    ends_itself = drops_lock and not needing_approval(in_force, wanted)
+    drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
+    ends_itself = drops_credential and not needing_approval(in_force, wanted)
     can_be_written = policy.private == in_force.private and not widenings(allowed, in_force)
     if can_be_written and not ends_itself:
         return Hold(declared)
@@ -346,7 +354,7 @@ def _hold_widenings(
     return Hold(blocked, Withheld(blocked, replace(policy, private=in_force.private)))
 
 
-def _without_unwritable_locks(
+def _without_unwritable_credentials(
     policy: AccessPolicy, wanted: AccessPolicy, resource: Resource, host: HostSubject
 ) -> AccessPolicy:
     """Return a policy without the locks that pic cannot write and that Pangolin will not keep.
@@ -354,13 +362,13 @@ def _without_unwritable_locks(
     pic can write a lock only while a source names its Secret. It never passes a lock on to another
     namespace.
     """
-    kept_by_pangolin = effective_access.surviving(resource, host.current).locks
+    kept_by_pangolin = effective_access.surviving(resource, host.current).credentials
     # During a move, the password in Pangolin may still be that of the former namespace.
     if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
         kept_by_pangolin = {}
-    for lock, stamp in policy.locks.items():
+    for credential, stamp in policy.credentials.items():
         # The stamp differs if no source asks for this version of the Secret any more.
-        is_unwritable = bool(stamp) and stamp != wanted.locks.get(lock)
-        if is_unwritable and lock not in kept_by_pangolin:
-            policy = policy.setting(lock, None)
+        is_unwritable = bool(stamp) and stamp != wanted.credentials.get(credential)
+        if is_unwritable and credential not in kept_by_pangolin:
+            policy = policy.setting(credential, None)
     return policy

@@ -42,7 +42,7 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     if (
         change.verdict is Verdict.MOVED
         and host.planned_move()
-        and not change.locks_from_other_namespace
+        and not change.credentials_from_other_namespace
     ):
         return can_move(others)
     outcome_if_approved = hold(others)

@@ -526,19 +526,19 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
         return change
     withheld = builder.withheld.get(name)
     if withheld and withheld.why and change.verdict is not Verdict.SHARED:
-        fate = "blocked" if name in builder.resources else "not published"
-        note = f"{withheld.why}, so the host is {fate} until you approve"
+        outcome = "blocked" if name in builder.resources else "not published"
+        note = f"{withheld.why}, so the host is {outcome} until you approve"
         change = replace(change, reason=f"{change.reason}. {note}", is_withheld=True)
     elif withheld and not withheld.why and name in builder.resources:
         change = replace(change, meanwhile="stays blocked")
     is_declared = name in builder.resources or name in builder.records
     if is_declared or not change.is_given_up:
         return change
-    fate = "is removed" if live else "is not published"
+    outcome = "is removed" if live else "is not published"
     if isinstance(live, LiveResource):
         # Each target has its own words for a removed host.
-        fate = live.kind.removed
-    return replace(change, meanwhile=f"{fate}, and stays reserved for {change.difference[0]}")
+        outcome = live.kind.removed
+    return replace(change, meanwhile=f"{outcome}, and stays reserved for {change.difference[0]}")
 
 
 def _kept_live(

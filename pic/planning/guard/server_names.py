@@ -50,7 +50,7 @@ def changes(
         server = servers_by_name.get(servers.key_of(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
             reason = (
-                f"{source} asks for the name of {server.words}, so it could receive pic's requests"
+                f"{source} asks for the name of {server.label}, so it could receive pic's requests"
                 " and credentials"
             )
             yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, new_state), reason)

@@ -23,7 +23,7 @@ from functools import cached_property
 from operator import attrgetter
 
 from pic.model import names
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored, Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
@@ -62,7 +62,7 @@ class HostSubject:
         objects: `live`, and each other object whose protection counts: a second one, one that the
             plan takes over, or one that is being deleted.
         is_confirmed: Whether its last write is known to be complete.
-        locks_to_clear: The locks, such as a password, that an unconfirmed write was to remove.
+        credentials_to_clear: The locks, such as a password, that an unconfirmed write was to remove.
         is_awaited: Whether its source may just not have arrived yet, as in a rebuilt cluster.
     """
 
@@ -73,7 +73,7 @@ class HostSubject:
     stack: str = ""
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
-    locks_to_clear: frozenset[str] = frozenset()
+    credentials_to_clear: frozenset[str] = frozenset()
     is_awaited: bool = False
 
     @property
@@ -114,9 +114,9 @@ class HostSubject:
         policy = effective_access.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
         # If a hold kept these locks, the old namespace's password would open the new backend.
         # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.
-        if self.locks_to_clear and (self.is_moving or self.entry.moved_from):
-            for lock in self.locks_to_clear:
-                policy = policy.setting(Part(lock), None)
+        if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
+            for credential in self.credentials_to_clear:
+                policy = policy.setting(Part(credential), None)
         return policy
 
     @property
@@ -140,13 +140,13 @@ class HostSubject:
     @property
     def place(self) -> str:
         """The host's owners and access in the words of a report, such as `shop (login)`."""
-        owners = " and ".join(self.owners) or self.entry.owners_in_words
+        owners = " and ".join(self.owners) or self.entry.owners_text
         return f"{owners} ({protections.shown(self.approved)})"
 
     @property
     def hashed_place(self) -> str:
         """The same as `place`, but in the words that a digest hashes."""
-        owners = " and ".join(self.owners) or self.entry.owners_in_words
+        owners = " and ".join(self.owners) or self.entry.owners_text
         return f"{owners} ({protections.hashed(self.approved)})"
 
     @property
@@ -194,7 +194,7 @@ class HostSubject:
         new_access = effective_access.after(planned, self.current)
         # Behind a Gateway, the owners are the tenants, and not the namespace of the object.
         if moves.changes_owners(entry, planned):
-            old_owner = _with_stack(entry.owners_in_words, self.stack)
+            old_owner = _with_stack(entry.owners_text, self.stack)
             if planned.tenants:
                 new_owner = " and ".join(planned.tenants)
                 reason = f"the routes of {new_owner} ask for the host through {source}"
@@ -229,16 +229,23 @@ class HostSubject:
             return {}
         # The Gateway may name a Secret for all its hosts, and a Secret in use has been approved.
         trusted_namespaces = {planned.namespace, *planned.tenants}
-        locks_in_force = self.entry.access.locks
+        credentials_in_force = self.entry.access.credentials
         # The entry of a withheld host also has locks that pic removed, such as a former owner's.
         if self.entry.withheld:
-            live_locks = self.live.policy.locks if self.live else {}
-            locks_in_force = {lock: it for lock, it in locks_in_force.items() if lock in live_locks}
-        secrets_in_use = {Stamp.of(it).secret for it in locks_in_force.values()}
-        stamps = {Part(lock): Stamp.of(it) for lock, it in planned.spec.access.locks.items()}
+            live_credentials = self.live.policy.credentials if self.live else {}
+            credentials_in_force = {
+                credential: it
+                for credential, it in credentials_in_force.items()
+                if credential in live_credentials
+            }
+        secrets_in_use = {Stamp.of(it).secret for it in credentials_in_force.values()}
+        stamps = {
+            Part(credential): Stamp.of(it)
+            for credential, it in planned.spec.access.credentials.items()
+        }
         return {
-            lock: stamp.secret
-            for lock, stamp in stamps.items()
+            credential: stamp.secret
+            for credential, stamp in stamps.items()
             if stamp.namespace not in trusted_namespaces and stamp.secret not in secrets_in_use
         }
 
@@ -396,7 +403,7 @@ class GuardedChange:
         parts: The parts of the host's access that must not widen while the change is held.
         ends_login_or_block: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
-        locks_from_other_namespace: The locks that would come from the Secret of another namespace.
+        credentials_from_other_namespace: The locks that would come from the Secret of another namespace.
             Such a change has the verdict `MOVED`, although the host itself does not move by it.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change at a proxy, such as Traefik, the short names of the routes or filters
@@ -425,7 +432,7 @@ class GuardedChange:
     parts: frozenset[Part] = frozenset()
     ends_login_or_block: bool = False
     ignores_limit: bool = False
-    locks_from_other_namespace: frozenset[Part] = frozenset()
+    credentials_from_other_namespace: frozenset[Part] = frozenset()
     passes_in_time: bool = False
     tokens: tuple[str, ...] = ()
     cause: str = ""
@@ -445,7 +452,7 @@ class GuardedChange:
         That is so for a lock from another namespace's Secret, and for a widening in Pangolin. A
         change with `tokens` is at a proxy, and does not count.
         """
-        return bool(self.locks_from_other_namespace) or (
+        return bool(self.credentials_from_other_namespace) or (
             self.verdict is Verdict.WEAKENED and not self.tokens
         )
 
@@ -678,8 +685,10 @@ class HostSubjects:
         to_clear = self._memory.access_to_clear(host)
         # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A lock
         # that the entry has is wanted again, so it does not count.
-        locks_to_clear = frozenset(
-            it for it in LOCKS if it not in entry.access.locks and getattr(to_clear, it) is not None
+        credentials_to_clear = frozenset(
+            it
+            for it in CREDENTIALS
+            if it not in entry.access.credentials and getattr(to_clear, it) is not None
         )
         # In a rebuilt cluster, the source of a resource in Pangolin may still arrive. An operator's
         # object (not `is_observed`) names its own source, so pic need not wait for that source.
@@ -692,7 +701,7 @@ class HostSubjects:
             stack=stack,
             objects=objects,
             is_confirmed=is_confirmed,
-            locks_to_clear=locks_to_clear,
+            credentials_to_clear=credentials_to_clear,
             is_awaited=is_awaited,
         )
 

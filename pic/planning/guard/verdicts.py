@@ -269,7 +269,7 @@ class Verdicts:
         moving = ids_of(
             it
             for it in self._moves
-            if it.subject.planned_move() and not it.locks_from_other_namespace
+            if it.subject.planned_move() and not it.credentials_from_other_namespace
         )
         changes = list(widened_hosts.changes(self._request, hosts, moving, self._desired))
         if not changes:
@@ -341,7 +341,7 @@ class Verdicts:
         # Skip a subject that moves to another namespace, since that approval covers its backends. A
         # change with `locks_from_other_namespace` is only about the Secret of a password, PIN or
         # basic authentication, so its approval covers no backend.
-        moving = ids_of(it for it in self._moves if not it.locks_from_other_namespace)
+        moving = ids_of(it for it in self._moves if not it.credentials_from_other_namespace)
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
             # A hold keeps the old backend, which a port that its owner has closed must lose.
@@ -477,7 +477,7 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
         difference=difference,
         hashed_difference=(host.hashed_place, secret_names),
         reason=reason,
-        locks_from_other_namespace=frozenset(secrets),
+        credentials_from_other_namespace=frozenset(secrets),
     )
 
 

@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.core.remedies import Deploy
-from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
+from pic.model.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
@@ -226,9 +226,11 @@ class _WidenedHost:
         # have protected it.
         is_taken_over = bool(self.host.current and self.host.current.offered)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
-        own_locks = self.host.entry.access.locks
-        unmanaged_locks = [LOCKS[it] for it in before.locks if it not in own_locks]
-        example = f", such as its {unmanaged_locks[0]}" if unmanaged_locks else ""
+        own_credentials = self.host.entry.access.credentials
+        unmanaged_credentials = [
+            CREDENTIALS[it] for it in before.credentials if it not in own_credentials
+        ]
+        example = f", such as its {unmanaged_credentials[0]}" if unmanaged_credentials else ""
         note = _UNMANAGED_NOTE.format(example)
         other_host = "" if self.host.current else self.host.entry.second_name_of
         stricter = replace(restrict(before, self.wanted), unseen_login=before.unseen_login)
@@ -294,7 +296,7 @@ class _WidenedHost:
         """
         host = self.host
         what = " and ".join(lost)
-        locks = host.entry.access.locks
+        credentials = host.entry.access.credentials
         lost_annotations = self._annotations_for(lost)
         details = change_reasons.unasked(self.resource, self.ingresses, lost_annotations).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
@@ -308,8 +310,8 @@ class _WidenedHost:
             reason = change_reasons.of_login(reason, host.entry, host.live)
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
-        if lost == [LOGIN] and locks and change_reasons.SSO not in lost_annotations:
-            meanwhile = f"keeps its {' and '.join(LOCKS[it] for it in locks)}"
+        if lost == [LOGIN] and credentials and change_reasons.SSO not in lost_annotations:
+            meanwhile = f"keeps its {' and '.join(CREDENTIALS[it] for it in credentials)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
             # A held host is planned in its live form, so its Ingress may still ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
@@ -338,12 +340,12 @@ class _WidenedHost:
         if BLOCK in lost:
             keys.append(change_reasons.BLOCK)
         if LOGIN in lost:
-            locks = entry.access.locks
-            keys += [SECRET_REFS[it] for it in locks]
+            credentials = entry.access.credentials
+            keys += [SECRET_REFS[it] for it in credentials]
             drops_requirement = entry.requires_login and not self.resource.requires_login
             if drops_requirement:
                 keys.append(REQUIRE_LOGIN)
-            if entry.sso or not (locks or drops_requirement):
+            if entry.sso or not (credentials or drops_requirement):
                 keys.append(change_reasons.SSO)
         return keys
 
@@ -361,11 +363,11 @@ class _WidenedHost:
         label = protections.shown(self.wanted)
         # Release 0.2 hashed other words for the access, and its digests still approve the change.
         label_0_2 = protections.token(self.resource.spec.policy)
-        _, widenings_in_words = _difference(found)
-        difference = kept_while_held, f"{widenings_in_words} ({label_prefix}{label})"
-        difference_0_2 = kept_while_held, f"{widenings_in_words} ({label_prefix}{label_0_2})"
+        _, widenings_text = _difference(found)
+        difference = kept_while_held, f"{widenings_text} ({label_prefix}{label})"
+        difference_0_2 = kept_while_held, f"{widenings_text} ({label_prefix}{label_0_2})"
         change = self._other_widenings(difference, difference_0_2, found, parts=frozenset(Part))
-        hashed_value = f"{widenings_in_words} ({label_prefix}{protections.hashed(self.wanted)})"
+        hashed_value = f"{widenings_text} ({label_prefix}{protections.hashed(self.wanted)})"
         change = replace(change, hashed_difference=(kept_while_held, hashed_value))
         if BLOCK in lost:
             return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")

@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Any, TypeVar
 
-from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule
+from pic.model.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
 from pic.model.policy import AccessPolicy, declared, has_only_denials, refuses_everyone
@@ -28,7 +28,7 @@ _ONLY_COMMON_METHODS = "only the authentication methods that all of them have ap
 _OUTCOMES = {
     **dict.fromkeys(("roles", "users", "emails"), "only the entries that all of them list apply"),
     "rules": "every deny rule applies, and any other rule applies only if all of them have it",
-    **dict.fromkeys(LOCKS, _ONLY_COMMON_METHODS),
+    **dict.fromkeys(CREDENTIALS, _ONLY_COMMON_METHODS),
 }
 
 
@@ -70,7 +70,7 @@ def policy(claims: Sequence[Claim]) -> AccessPolicy:
 def names_lock(options: IngressOptions) -> bool:
     """Say whether a source names a password, a PIN or basic auth, even with an unusable Secret."""
     access = options.access
-    return access is not NO_ACCESS and any(getattr(access, it) is not None for it in LOCKS)
+    return access is not NO_ACCESS and any(getattr(access, it) is not None for it in CREDENTIALS)
 
 
 def has_other_login(options: IngressOptions) -> bool:
@@ -136,9 +136,11 @@ def _has_login_without(options: IngressOptions, part: str) -> bool:
         return False
     if part in ("roles", "users"):
         # `sso` alone does not say who may log in, so another source may name roles and users.
-        is_locked = names_lock(options) and not options.sso
+        has_credential_only = names_lock(options) and not options.sso
         # Empty roles count too: `sso-roles: Admin` is parsed as (), for administrators only.
-        return access.roles is not None or bool(access.users or access.emails or is_locked)
+        return access.roles is not None or bool(
+            access.users or access.emails or has_credential_only
+        )
     return options.sso or has_other_login(options)
 
 
@@ -264,12 +266,12 @@ def without_unshared(access: Access) -> Access:
 
     `merged` marks such a lock with an empty string, which becomes None here.
     """
-    unshared: dict[str, Any] = {it: None for it in LOCKS if getattr(access, it) == ""}
+    unshared: dict[str, Any] = {it: None for it in CREDENTIALS if getattr(access, it) == ""}
     return replace(access, **unshared) if unshared else access
 
 
 def with_unused_switched_off(
-    access: Access, targets: Sequence[Backend], before: Access
+    access: Access, backends: Sequence[Backend], before: Access
 ) -> tuple[Access, tuple[Backend, ...]]:
     """Return the access and backends to declare, with what pic no longer asks for switched off.
 
@@ -279,11 +281,11 @@ def with_unused_switched_off(
 
     Args:
         access: What the Ingresses ask for.
-        targets: The backends of the host.
+        backends: The backends of the host.
         before: What pic has set so far.
     """
-    if any(it.health for it in targets):
+    if any(it.health for it in backends):
         access = replace(access, checked=True)
     if before.checked:
-        targets = [it if it.health else replace(it, health=CHECK_OFF) for it in targets]
-    return access.clearing(before), tuple(targets)
+        backends = [it if it.health else replace(it, health=CHECK_OFF) for it in backends]
+    return access.clearing(before), tuple(backends)

@@ -232,7 +232,7 @@ class ClaimedHost(HostOrPort):
             it.access is not NO_ACCESS
             or it.health
             or it.rewrite
-            or it.lock_unreadable
+            or it.credential_unreadable
             or it.foreign_protection
             for it in self.options
         )

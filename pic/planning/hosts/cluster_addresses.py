@@ -36,9 +36,9 @@ def resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
         # A deployment reads private resources only if it needs them, so they cannot count.
         if row.private or row.is_of_pic:
             continue
-        for target in row.targets:
-            if target.enabled and named_service(target.ip) in services:
-                found.add(target.site)
+        for backend in row.targets:
+            if backend.enabled and named_service(backend.ip) in services:
+                found.add(backend.site)
     return found
 
 
@@ -60,7 +60,7 @@ def named_service(address: str) -> Key | None:
 
 
 def endpoint_of(
-    target: Backend, services: Iterable[Service], public_port: Port | None
+    backend: Backend, services: Iterable[Service], public_port: Port | None
 ) -> ServiceAndPort | None:
     """Return the Service that a target means at one of the `resolving_sites`; None if none does.
 
@@ -71,7 +71,7 @@ def endpoint_of(
     `public_port` is that of a resource that is no HTTP host. It says whether the target is UDP.
     """
     protocol = public_port.protocol.upper() if public_port else "TCP"
-    address = target.ip.lower()
+    address = backend.ip.lower()
     named = named_service(address)
     found = []
     for service in services:
@@ -81,7 +81,7 @@ def endpoint_of(
         if not is_meant or service.external:
             continue
         for port in service.ports:
-            if port.protocol == protocol and _dialled(service, port) == target.port:
+            if port.protocol == protocol and _dialled(service, port) == backend.port:
                 found.append(ServiceAndPort(service, port.port))
                 break
     return found[0] if len(found) == 1 else None

@@ -16,7 +16,7 @@ from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
 from pic.planning.hosts.claims import ClaimedHost
 from pic.planning.hosts.routes import BackendError, Resolver, Routes
-from pic.planning.ownership.edits import has_edited_targets
+from pic.planning.ownership.edits import has_edited_backends
 
 
 class LiveAddresses:
@@ -32,31 +32,33 @@ class LiveAddresses:
 
     def can_await_setting(self, routing: Routes) -> bool:
         """Say whether a host with a refused ExternalName stays as it is until that is allowed."""
-        targets = self._live.spec.targets
-        if not targets:
+        backends = self._live.spec.targets
+        if not backends:
             return False
-        machines = [target for target in targets if not self._is_service(target)]
-        if not all(self._is_allowed(target, self._namespaces) for target in machines):
+        machines = [backend for backend in backends if not self._is_service(backend)]
+        if not all(self._is_allowed(backend, self._namespaces) for backend in machines):
             return False
         if not routing.routes or routing.lacks_rule:
             return True
         # A refused path that is not live loses nothing, and must not stop edits of other paths.
-        served = Counter((target.ip, target.port) for target in machines)
-        usable = Counter((route.target.ip, route.target.port) for route in routing.routes)
+        served = Counter((backend.ip, backend.port) for backend in machines)
+        usable = Counter((route.backend.ip, route.backend.port) for route in routing.routes)
         return bool(served - usable)
 
     def find_withdrawal(self, entry: HostEntry | None) -> Problem | None:
         """Return a problem if the host leads only to machines that are no longer allowed."""
-        targets = self._live.spec.targets
+        backends = self._live.spec.targets
         namespaces = set(self._namespaces)
         if self._has_route:
             # A broken route may no longer name the namespace whose Service it has led to.
             namespaces.update(self._resolver.settings.address_policy)
-        if any(".svc" in target.ip or self._is_allowed(target, namespaces) for target in targets):
+        if any(
+            ".svc" in backend.ip or self._is_allowed(backend, namespaces) for backend in backends
+        ):
             return None
-        if not targets or not self._has_used_external_name(entry):
+        if not backends or not self._has_used_external_name(entry):
             return None
-        addresses = sorted({f"{target.ip}:{target.port}" for target in targets})
+        addresses = sorted({f"{backend.ip}:{backend.port}" for backend in backends})
         message = (
             f"the host leads to {', '.join(addresses)}, which {wording.setting('addressPolicy')}"
             " does not allow, so pic cannot keep it"
@@ -80,26 +82,26 @@ class LiveAddresses:
         # The Service may be gone, so only the register can tell that pic has set the addresses.
         if not (serialise.deployed_hash(entry.spec_hash) and self._live.routing.is_read):
             return False
-        return self._live.is_observed and not has_edited_targets(self._live, entry)
+        return self._live.is_observed and not has_edited_backends(self._live, entry)
 
-    def _is_service(self, target: Backend) -> bool:
+    def _is_service(self, live_backend: Backend) -> bool:
         """Say whether a live backend is an ordinary Service that the sources may lead to."""
-        service = self._resolver.find_service_at(target.ip)
+        service = self._resolver.find_service_at(live_backend.ip)
         if service is None or service.external:
             return False
         named = {(namespace, backend.service) for namespace, backend in self._backends}
         return (service.namespace, service.name) in named
 
-    def _is_allowed(self, target: Backend, namespaces: set[str]) -> bool:
+    def _is_allowed(self, backend: Backend, namespaces: set[str]) -> bool:
         """Say whether one of the namespaces may expose a backend and the port that pic probes."""
-        service = self._resolver.find_service_at(target.ip)
+        service = self._resolver.find_service_at(backend.ip)
         if service and service.external:
             return False  # The cluster's DNS already sends this name to the Service's new address.
-        ports = [target.port]
-        if target.health and target.health.port and target.health.port in self._probe_ports:
-            ports.append(target.health.port)
+        ports = [backend.port]
+        if backend.health and backend.health.port and backend.health.port in self._probe_ports:
+            ports.append(backend.health.port)
         return any(
-            all(self._resolver.allows(namespace, target.ip, port) for port in ports)
+            all(self._resolver.allows(namespace, backend.ip, port) for port in ports)
             for namespace in namespaces
         )
 

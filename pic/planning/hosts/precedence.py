@@ -33,7 +33,7 @@ FINISH = "The host has moved there from this namespace. Remove the host here to 
 _CHOOSE = "To end the conflict, change or remove the host in one of the two"
 _ALREADY_OWNS = "its namespace already owns the host"
 # Digests are made of it.
-_MOVE_IN_WORDS = "from {} ({}) to {} ({})"
+_MOVE_TEMPLATE = "from {} ({}) to {} ({})"
 _NO_FOLLOW_UP = FollowUp()
 
 
@@ -103,16 +103,16 @@ def _offer(
     new_namespaces = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
     # If the host would lose all its owners, name them, and not the namespace of its object.
     if entry.passes_to(new_namespaces):
-        old_owners = entry.owners_in_words
+        old_owners = entry.owners_text
         new_owners = " and ".join(new_namespaces)
-    change = _MOVE_IN_WORDS.format(
+    change = _MOVE_TEMPLATE.format(
         old_owners, protections.shown(before), new_owners, protections.shown(after)
     )
-    hashed_change = _MOVE_IN_WORDS.format(
+    hashed_change = _MOVE_TEMPLATE.format(
         old_owners, protections.hashed(before), new_owners, protections.hashed(after)
     )
     # Releases before 0.3 made the digest from these words, and that digest is still accepted.
-    earlier_change = _MOVE_IN_WORDS.format(
+    earlier_change = _MOVE_TEMPLATE.format(
         entry.namespace, protections.token(entry.declared), home, protections.token(requested)
     )
 

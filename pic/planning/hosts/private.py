@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from pic.model.access import LOCKS, Access
+from pic.model.access import CREDENTIALS, Access
 from pic.model.backends import Backend
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import HOST_HEADER
@@ -10,7 +10,7 @@ from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.keys import PASSING, PREFIX, VISIBILITY
 
-_PUBLIC_ONLY = ("emails", "rules", *LOCKS)
+_PUBLIC_ONLY = ("emails", "rules", *CREDENTIALS)
 
 
 def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
@@ -31,15 +31,15 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
         yield from ((claim, problem) for claim in asking)
 
 
-def unsupported_backends(access: Access, targets: Sequence[Backend]) -> Problem | None:
+def unsupported_backends(access: Access, backends: Sequence[Backend]) -> Problem | None:
     """Return why a private host cannot have these backends or headers; None if it can."""
-    target = targets[0]
-    if len(targets) > 1 or target.path is not None:
+    backend = backends[0]
+    if len(backends) > 1 or backend.path is not None:
         return _problem("has one backend and no paths", "give it only the Prefix /")
-    if target.method == "h2c":
+    if backend.method == "h2c":
         return _problem("cannot use h2c", f"set {PREFIX}backend-scheme to http or https")
     headers = access.pass_through.get(HOST_HEADER), access.headers, access.response_headers
-    if target.rewrite or any(headers):
+    if backend.rewrite or any(headers):
         what = "cannot rewrite paths, set headers, or lead through a Gateway or ingress controller"
         remedy = "use an Ingress of pic's own class, or a route without filters with target: routes"
         return _problem(what, remedy)

@@ -6,7 +6,7 @@ from pic.model.policy import AccessLevel, AccessPolicy, drop_origin_rules
 from pic.model.secrets import Stamp
 from pic.model.widening import BLOCK, LOGIN
 
-_WORDS = {
+_LEVEL_LABELS = {
     AccessLevel.PUBLIC: "",
     AccessLevel.RULES_ONLY: AccessLevel.RULES_ONLY.value,
     AccessLevel.PRIVATE: "private",
@@ -25,7 +25,9 @@ def token(policy: AccessPolicy) -> str:
 def in_full(policy: AccessPolicy) -> list[object]:
     """Return every part of a policy as plain values, from which a digest is made."""
     # Use only the name of each Secret, because a review does not know its version.
-    secrets = [(lock, Stamp.of(stamp).secret) for lock, stamp in policy.locks.items()]
+    secrets = [
+        (credential, Stamp.of(stamp).secret) for credential, stamp in policy.credentials.items()
+    ]
     visitors = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
     switches = [policy.enabled, policy.blocked, policy.private, policy.sso]
     return [switches, visitors, secrets, [rule.written for rule in policy.rules]]
@@ -35,7 +37,7 @@ def shown(policy: AccessPolicy) -> str:
     """Return the words for a policy in a report, such as "private" or "public"."""
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.
     level = replace(policy, enabled=True, blocked=False).level
-    return _with_block(_WORDS.get(level, LOGIN), policy)
+    return _with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
 
 
 def hashed(policy: AccessPolicy) -> str:
@@ -46,6 +48,6 @@ def hashed(policy: AccessPolicy) -> str:
     return shown(drop_origin_rules(policy))
 
 
-def _with_block(word: str, policy: AccessPolicy) -> str:
-    """Return `word`, with the word for a block if the policy has one; "public" for neither."""
-    return " and ".join(filter(None, (word, BLOCK if policy.blocked else ""))) or "public"
+def _with_block(label: str, policy: AccessPolicy) -> str:
+    """Return `label`, with the word for a block if the policy has one; "public" for neither."""
+    return " and ".join(filter(None, (label, BLOCK if policy.blocked else ""))) or "public"

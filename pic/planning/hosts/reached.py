@@ -66,9 +66,9 @@ def compare(
     published = snapshot.published or Published()
     tunnel = planned.spec.tunnel
     sites = [it.id for it in published.sites_of(tunnel.sites if tunnel else ())]
-    targets = [replace(it, site=site) for site in sites or [0] for it in planned.spec.targets]
+    backends = [replace(it, site=site) for site in sites or [0] for it in planned.spec.targets]
     before = of_targets(live.targets if live else (), snapshot, cluster_sites, planned.port)
-    after = of_targets(targets, snapshot, cluster_sites, planned.port)
+    after = of_targets(backends, snapshot, cluster_sites, planned.port)
     dropped = _dropped(before, after)
     if virtual_host is None:
         return ReachChange(_gained(before, after), dropped)
@@ -140,7 +140,7 @@ def _gained(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[P
 
 
 def of_targets(
-    targets: Iterable[Backend],
+    backends: Iterable[Backend],
     snapshot: Snapshot,
     cluster_sites: Collection[int],
     public_port: Port | None = None,
@@ -155,7 +155,7 @@ def of_targets(
     """
     # The targets of one path share a router, which has the highest of their priorities.
     routers: dict[object, list[Backend]] = {}
-    for it in filter(is_served, targets):
+    for it in filter(is_served, backends):
         routers.setdefault((it.path, it.match, it.rewrite, it.rewrite_type), []).append(it)
     routes = []
     published = snapshot.published or Published()
@@ -163,28 +163,28 @@ def of_targets(
     for same in routers.values():
         match = match_of(same[0])
         priority = max(map(_priority, same))
-        for target in same:
-            service = cluster_addresses.named_service(target.ip)
-            if not service and target.site in cluster_sites:
-                found = cluster_addresses.endpoint_of(target, snapshot.services or (), public_port)
+        for backend in same:
+            service = cluster_addresses.named_service(backend.ip)
+            if not service and backend.site in cluster_sites:
+                found = cluster_addresses.endpoint_of(backend, snapshot.services or (), public_port)
                 service = (found.service.namespace, found.service.name) if found else None
-            backend = f"{target.ip.lower()}:{target.port} at site {site_names.get(target.site)}"
+            name = f"{backend.ip.lower()}:{backend.port} at site {site_names.get(backend.site)}"
             if service:
-                backend = _service_name(*service, target.port)
-            if by_scheme and target.method not in (None, "http"):
-                backend += f" by {target.method}"
-            routes.append(PathRoute(match, backend + _rewrite(target, match), priority))
+                name = _service_name(*service, backend.port)
+            if by_scheme and backend.method not in (None, "http"):
+                name += f" by {backend.method}"
+            routes.append(PathRoute(match, name + _rewrite(backend, match), priority))
     return routes
 
 
-def without_paths(targets: Iterable[Backend], snapshot: Snapshot) -> list[PathRoute]:
+def without_paths(backends: Iterable[Backend], snapshot: Snapshot) -> list[PathRoute]:
     """Return the routes of a host as if each of its backends served the whole host.
 
     Pangolin's list does not show the paths of a host, so only the addresses count.
     """
-    backends = {Backend(target.ip, target.port) for target in targets}
+    pathless = {Backend(backend.ip, backend.port) for backend in backends}
     # These backends have the default site 0. Their addresses are read as those of the cluster.
-    return of_targets(backends, snapshot, cluster_sites=[0])
+    return of_targets(pathless, snapshot, cluster_sites=[0])
 
 
 def mark_backend(namespace: str, backend: str) -> str:
@@ -211,57 +211,57 @@ def mark_backends_at_proxy(
     return marks
 
 
-def is_served(target: Backend) -> bool:
+def is_served(backend: Backend) -> bool:
     """Say whether Pangolin makes a route of a target. It skips one with half of a rewrite."""
-    if not target.enabled:
+    if not backend.enabled:
         return False
-    if not (target.path and target.match):
-        return not (target.rewrite or target.rewrite_type)
-    return target.rewrite_type == RewriteType.STRIP_PREFIX or bool(target.rewrite) == bool(
-        target.rewrite_type
+    if not (backend.path and backend.match):
+        return not (backend.rewrite or backend.rewrite_type)
+    return backend.rewrite_type == RewriteType.STRIP_PREFIX or bool(backend.rewrite) == bool(
+        backend.rewrite_type
     )
 
 
-def match_of(target: Backend) -> PathMatch:
+def match_of(backend: Backend) -> PathMatch:
     """Return the paths that Pangolin sends to a target."""
-    if not (target.path and target.match):
+    if not (backend.path and backend.match):
         return EVERY_PATH
-    if target.match != MatchType.REGEX:
-        kind = MatchKind.EXACT if target.match == MatchType.EXACT else MatchKind.PREFIX
-        return PathMatch(kind, f"/{target.path.removeprefix('/')}")
-    expression = paths.unmarked(target.path)
+    if backend.match != MatchType.REGEX:
+        kind = MatchKind.EXACT if backend.match == MatchType.EXACT else MatchKind.PREFIX
+        return PathMatch(kind, f"/{backend.path.removeprefix('/')}")
+    expression = paths.unmarked(backend.path)
     if literal := _LITERAL.fullmatch(expression):
         return PathMatch(_ENDINGS[literal[2]], literal[1].replace("\\", ""))
     return PathMatch(MatchKind.EXPRESSION, expression)
 
 
-def _priority(target: Backend) -> int:
+def _priority(backend: Backend) -> int:
     """Return the priority that Pangolin gives the router of a target."""
-    if target.priority and target.priority != _UNSET:
-        return target.priority
-    if not target.path:
+    if backend.priority and backend.priority != _UNSET:
+        return backend.priority
+    if not backend.path:
         return _UNSET
-    return 1 if target.path == "/" else _DEFAULT_PRIORITIES.get(target.match or "", _UNSET)
+    return 1 if backend.path == "/" else _DEFAULT_PRIORITIES.get(backend.match or "", _UNSET)
 
 
-def _rewrite(target: Backend, match: PathMatch) -> str:
+def _rewrite(backend: Backend, match: PathMatch) -> str:
     """Return how a target rewrites paths, as the end of its backend's name; empty if it does not.
 
     The dashboard and pic spell the replacement of a prefix differently, and get the same words.
     """
-    new = target.rewrite
+    new = backend.rewrite
     # Without a replacement, Pangolin does not even strip a prefix.
-    if not (new and target.rewrite_type):
+    if not (new and backend.rewrite_type):
         return ""
-    if target.rewrite_type != RewriteType.REGEX:
+    if backend.rewrite_type != RewriteType.REGEX:
         new = f"/{new.removeprefix('/')}"
     if match.kind is MatchKind.ELEMENTS:
         keeps_rest = new == "/" or new.endswith("$1")
-    elif target.match == MatchType.REGEX:
+    elif backend.match == MatchType.REGEX:
         # Only the text that matches is replaced.
         keeps_rest = match.kind is MatchKind.PREFIX
     else:
-        keeps_rest = target.match == MatchType.PREFIX and target.rewrite_type in (
+        keeps_rest = backend.match == MatchType.PREFIX and backend.rewrite_type in (
             RewriteType.PREFIX,
             RewriteType.STRIP_PREFIX,
         )

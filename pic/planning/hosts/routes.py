@@ -12,7 +12,7 @@ from typing import NamedTuple, assert_never
 from pic.core import wording
 from pic.core.text import not_filled_in
 from pic.model import names
-from pic.model.backends import SCHEME_WORDS, UNKNOWN_PORT, Backend, HealthCheck
+from pic.model.backends import SCHEME_ALIASES, UNKNOWN_PORT, Backend, HealthCheck
 from pic.model.ingress import (
     Ingress,
     IngressBackend,
@@ -65,7 +65,7 @@ class Resolved(NamedTuple):
         foreign: The annotations of other controllers that the Service has for this port.
     """
 
-    target: Backend
+    backend: Backend
     remark: Problem | None = None
     scheme_origin: str = BY_ANNOTATION
     foreign: tuple[ForeignAnnotation, ...] = ()
@@ -261,20 +261,20 @@ class Resolver:
             )
         if annotated_scheme:
             return Resolved(Backend(address, port_number, annotated_scheme))
-        word = port.app_protocol.strip().lower()
-        scheme = SCHEME_WORDS.get(word)
+        app_protocol = port.app_protocol.strip().lower()
+        scheme = SCHEME_ALIASES.get(app_protocol)
         if scheme == "h2c" and not self.h2c:
             raise BackendError(
                 Reason.UNSUPPORTED_PROTOCOL,
                 f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
-                f" {word}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
+                f" {app_protocol}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
                 f" annotation {PREFIX}backend-scheme",
             )
         if scheme:
             return Resolved(Backend(address, port_number, scheme), None, BY_PORT)
         scheme = self.settings.backend_scheme
         remark = None
-        if word:
+        if app_protocol:
             # Kubernetes allows any other name here, and it does not say whether TLS is used.
             message = (
                 f"appProtocol {port.app_protocol[:40]} of port {port.port} of Service {service}"
@@ -412,7 +412,7 @@ class Route(NamedTuple):
         scheme_origin: What decided the scheme.
     """
 
-    target: Backend
+    backend: Backend
     match: PangolinMatch
     ingress: Ingress
     written: str
@@ -545,7 +545,7 @@ class Routes:
         alone = Routes(self.host, self.resolver, NoticeLog())
         alone._resolve(path, match, "", claim)
         same_path = (it for it in self.routes if it.match.path == match.path)
-        return {it.target for it in alone.routes} == {it.target for it in same_path}
+        return {it.backend for it in alone.routes} == {it.backend for it in same_path}
 
     def _resolve(self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim) -> None:
         """Add a route for each backend of a path, or note why the path is left out.
@@ -580,7 +580,7 @@ class Routes:
             # same way, so that the two compare equal.
             if health_check and health_check.port == backend.port:
                 health_check = replace(health_check, port=None)
-            target = Backend(
+            planned = Backend(
                 backend.ip,
                 backend.port,
                 backend.method,
@@ -589,9 +589,9 @@ class Routes:
                 match.priority,
                 health=health_check,
             )
-            target = paths.rewritten(target, match, rewrite)
+            planned = paths.rewritten(planned, match, rewrite)
             scheme_origin = _scheme_origin_behind_proxy(claim.ingress) or origin
-            self.routes.append(Route(target, match, claim.ingress, where, scheme_origin))
+            self.routes.append(Route(planned, match, claim.ingress, where, scheme_origin))
 
     def _report_foreign(
         self,
@@ -656,7 +656,7 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
         routes: The routes of a host.
         by_path: Whether Pangolin is known to route by path, which an operator may ignore.
     """
-    backends = [route.target for route in routes.routes]
+    backends = [route.backend for route in routes.routes]
     _report_ties(routes)
     if by_path:
         _report_tcp_checks(routes)
@@ -670,8 +670,8 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
 def _report_tcp_checks(routes: Routes) -> None:
     """Warn of HTTP health checks on h2c backends, where only the port can be checked."""
     for route in routes.routes:
-        check = route.target.health
-        if check and check.path != "/" and check.port is None and route.target.method == "h2c":
+        check = route.backend.health
+        if check and check.path != "/" and check.port is None and route.backend.method == "h2c":
             message = (
                 f"the tunnel cannot request {check.path} from an h2c backend, so it checks only"
                 f" that the port is open. Set {PREFIX}health-check-port to a port that speaks"
@@ -682,7 +682,7 @@ def _report_tcp_checks(routes: Routes) -> None:
 
 def _report_ties(routes: Routes) -> None:
     """Warn of paths that are so long that they share the highest priority."""
-    tied = [route for route in routes.routes if route.target.priority == paths.HIGHEST_PRIORITY]
+    tied = [route for route in routes.routes if route.backend.priority == paths.HIGHEST_PRIORITY]
     # A longer path has a higher priority, up to a limit. Equal lengths always tie, which is
     # harmless. So warn only if the priority of a path was cut down to the limit (`capped`).
     if len(tied) < 2 or not any(route.match.capped for route in tied):
@@ -703,16 +703,16 @@ def _report_collisions(routes: Routes) -> None:
     """
     by_router_name: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
-        if route.target.path is not None:
-            by_router_name[paths.router_key(route.target)].append(route)
+        if route.backend.path is not None:
+            by_router_name[paths.router_key(route.backend)].append(route)
     for colliding in by_router_name.values():
-        as_written = {route.target.path: route.written for route in colliding}
+        as_written = {route.backend.path: route.written for route in colliding}
         first_few = sorted(as_written.values())[: _MOST_PATHS_NAMED + 1]
         unlisted = len(as_written) - 1 - _MOST_PATHS_NAMED
         if len(as_written) == 1:
             continue
         for route in colliding:
-            own_path = as_written[route.target.path]
+            own_path = as_written[route.backend.path]
             named = [it for it in first_few if it != own_path][:_MOST_PATHS_NAMED]
             others = ", ".join(named) + (f" and {unlisted} more" if unlisted > 0 else "")
             message = (

@@ -22,7 +22,7 @@ _MOST_CHECKS = 4
 _DEFAULT_PRIORITY = 100
 
 
-def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
+def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     """Say whether a host's live targets differ from what pic last deployed; False if unknown.
 
     The register has only a hash of the deployed resource, and Pangolin fills in
@@ -35,21 +35,21 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     live_checks = list({it.health for it in live.spec.targets if it.health})
     if len(live_checks) > _MOST_CHECKS:
         return False
-    live_targets = live.spec.targets
+    live_backends = live.spec.targets
     without_default_priority = [
         replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it
-        for it in live_targets
+        for it in live_backends
     ]
     # Each combination has one possible declaration for each live health check.
     check_combinations = product(*map(_possible_declarations, live_checks))
-    target_lists = without_default_priority, live_targets
-    for candidates, declared_checks in product(target_lists, check_combinations):
+    backend_lists = without_default_priority, live_backends
+    for candidates, declared_checks in product(backend_lists, check_combinations):
         declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
-        targets = [
+        backends = [
             replace(it, health=declared_by_live_check[it.health] if it.health else None)
             for it in candidates
         ]
-        spec = replace(live.spec, targets=tuple(targets), access=entry.access)
+        spec = replace(live.spec, targets=tuple(backends), access=entry.access)
         if serialise.spec_hash(spec) == deployed_hash:
             return False
     return True

@@ -24,14 +24,14 @@ from pic.planning.ownership.next_register import entry_of_live
 
 def in_words(live: LiveResource, memory: Memory) -> list[str]:
     """Return what would be lost with a resource, such as "its password", but never a value."""
-    words = list(unmanaged.in_words(access(live, memory)))
+    phrases = list(unmanaged.in_words(access(live, memory)))
     entry = _entry(live, memory)
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
-        words.append("its whitelist")
+        phrases.append("its whitelist")
     # `access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
     own = entry.access.filled_from(memory.access_to_clear(live.host))
-    return words + _headers_in_words(live.headers, own)
+    return phrases + _headers_in_words(live.headers, own)
 
 
 def access(live: LiveResource, memory: Memory) -> AccessPolicy:
@@ -51,7 +51,9 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     to_clear = memory.access_to_clear(live.host)
 
     parts: dict[str, Any] = {
-        lock: "" for lock in live_policy.locks if lock not in entry.access.locks
+        credential: ""
+        for credential in live_policy.credentials
+        if credential not in entry.access.credentials
     }
     parts[Part.RULES] = _without(live_policy.rules, entry.own_rules or ())
     for part in (*MEMBERS, Part.EMAILS):
@@ -113,7 +115,7 @@ def _headers_in_words(live: HeaderNames, own: Access) -> list[str]:
 
     `own` has the headers that pic has set. A phrase names headers, but never their values.
     """
-    words = []
+    phrases = []
     for noun, names, own_lines in (
         ("request headers", live.request, own.headers),
         ("response headers", live.response, own.response_headers),
@@ -123,7 +125,7 @@ def _headers_in_words(live: HeaderNames, own: Access) -> list[str]:
             continue
         own_names = header_names(own_lines or ())
         if by_hand := [it for it in names if it not in own_names]:
-            words.append(f"its {noun} ({', '.join(by_hand)})")
+            phrases.append(f"its {noun} ({', '.join(by_hand)})")
     if live.host and HOST_HEADER not in own.pass_through:
-        words.append("its Host header")
-    return words
+        phrases.append("its Host header")
+    return phrases

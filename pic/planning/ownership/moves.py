@@ -98,4 +98,4 @@ def backends_in_words(spec: Spec) -> str:
 
 def _backends(spec: Spec) -> set[str]:
     """Return the backends of a resource, each as `address:port`."""
-    return {f"{target.ip}:{target.port}" for target in spec.targets}
+    return {f"{backend.ip}:{backend.port}" for backend in spec.targets}

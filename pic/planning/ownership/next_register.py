@@ -305,7 +305,7 @@ class RegisterBuilder:
         if not resource.owners:
             access = edits.without_added_members(access, old.access)
         lives = [it for it in self.inventory.ours_for(resource.host) if it.key == resource.key]
-        if any(edits.has_edited_targets(it, old) for it in lives):
+        if any(edits.has_edited_backends(it, old) for it in lives):
             spec_hash = serialise.deployed_hash(old.spec_hash)
         elif access != entry.access:
             spec_hash = serialise.spec_hash(replace(resource.spec, access=access))

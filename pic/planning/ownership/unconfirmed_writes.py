@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access import LOCKS, NO_ACCESS, Access
+from pic.model.access import CREDENTIALS, NO_ACCESS, Access
 from pic.model.backends import CHECK_OFF
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.ownership.memory import Memory
@@ -30,7 +30,7 @@ def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> 
     to_clear = memory.access_to_clear(resource.host)
     if to_clear is NO_ACCESS:
         return to_clear
-    already_removed: dict[str, Any] = dict.fromkeys(LOCKS.keys() - live.policy.locks)
+    already_removed: dict[str, Any] = dict.fromkeys(CREDENTIALS.keys() - live.policy.credentials)
     # The part `private` is removed once the host is a public resource in Pangolin.
     if live.pangolin_id.public:
         already_removed["private"] = None
@@ -53,13 +53,13 @@ def with_access_cleared(
         if to_clear is NO_ACCESS:
             yield resource
             continue
-        targets = resource.spec.targets
+        backends = resource.spec.targets
         # `checked` is set if the write was to remove health checks. Switch them off on each backend
         # for which the plan has none.
         if to_clear.checked is not None:
-            targets = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in targets)
+            backends = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in backends)
         access = resource.spec.access.filled_from(to_clear)
-        yield replace(resource, spec=replace(resource.spec, access=access, targets=targets))
+        yield replace(resource, spec=replace(resource.spec, access=access, targets=backends))
 
 
 def unverified_locks(
@@ -71,11 +71,14 @@ def unverified_locks(
     if the live id is not the one that pic wrote. It is `UNCONFIRMED` if pic has noted no id, and
     the host's last write may have failed.
     """
-    written_ids = memory.writes.lock_ids.get(live.pangolin_id, {})
-    for lock in resource.spec.access.locks:
-        if lock in written_ids:
+    written_ids = memory.writes.credential_ids.get(live.pangolin_id, {})
+    for credential in resource.spec.access.credentials:
+        if credential in written_ids:
             # A snapshot file has no ids.
-            if live.lock_ids.get(lock, written_ids[lock]) != written_ids[lock]:
-                yield lock, BY_OTHERS
-        elif lock in live.policy.locks and not memory.is_confirmed(resource.host):
-            yield lock, UNCONFIRMED
+            if (
+                live.credential_ids.get(credential, written_ids[credential])
+                != written_ids[credential]
+            ):
+                yield credential, BY_OTHERS
+        elif credential in live.policy.credentials and not memory.is_confirmed(resource.host):
+            yield credential, UNCONFIRMED

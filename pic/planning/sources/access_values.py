@@ -114,16 +114,16 @@ def _rule(number: int, item: object) -> AccessRule:
             f"a list of rules. Rule {number} is a map. Write its action, match and value as three"
             " words, such as '- allow cidr 10.0.0.0/8'"
         )
-    words = item.split() if isinstance(item, str) else item
-    if not isinstance(words, list) or not all(isinstance(word, str) for word in words):
+    tokens = item.split() if isinstance(item, str) else item
+    if not isinstance(tokens, list) or not all(isinstance(token, str) for token in tokens):
         raise UnusableError(f"a list of rules. Rule {number} is not a string")
     try:
-        action, match, value = words
+        action, match, value = tokens
     except ValueError:
-        shown = " ".join(words)[:_MOST_SHOWN]
+        shown = " ".join(tokens)[:_MOST_SHOWN]
         hint = ""
         # A comma separates rules, so the rest of a value such as POST,PUT ends up here.
-        if number > 1 and len(words) == 1:
+        if number > 1 and len(tokens) == 1:
             hint = ". If a value has commas, give each rule a line that begins with '- '"
         raise UnusableError(
             f"a list of rules. Rule {number}, {shown!r}, is not three words (an action, what to"
@@ -151,9 +151,9 @@ def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} is {error}") from None
 
 
-def _either(words: tuple[str, ...]) -> str:
+def _either(choices: tuple[str, ...]) -> str:
     """Return words as a choice, such as "a, b or c"."""
-    return f"{', '.join(words[:-1])} or {words[-1]}"
+    return f"{', '.join(choices[:-1])} or {choices[-1]}"
 
 
 def secret(text: str, namespace: str, inherited: str = "") -> str:
@@ -242,9 +242,9 @@ def port(text: str) -> int:
     return _number(text, 65535, "a port")
 
 
-def _number(text: str, most: int, what: str) -> int:
-    """Return a whole number from 1 to `most`, or raise an error that asks for `what`."""
+def _number(text: str, most: int, expected: str) -> int:
+    """Return a whole number from 1 to `most`, or raise an error that asks for `expected`."""
     is_number = len(text) <= _LONGEST_NUMBER and text.isascii() and text.isdecimal()
     if not (is_number and 0 < int(text) <= most):
-        raise UnusableError(f"{what} from 1 to {most}")
+        raise UnusableError(f"{expected} from 1 to {most}")
     return int(text)

@@ -15,7 +15,7 @@ from pic.core import lists
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
-from pic.model.backends import ALLOWED_SCHEMES, SCHEME_WORDS, HealthCheck, RewriteType
+from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, RewriteType
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
@@ -69,7 +69,7 @@ PROTECTING = frozenset(_EFFECTS)
 # Keys that decide the public hosts.
 _HOST_NAME_KEYS = frozenset({"domain-name", "subdomain"})
 # Keys that close a host by something else than a login, so that pic has nothing to fall back on.
-_LOCK_OR_PRIVATE_KEYS = frozenset({*SECRET_REFS.values(), VISIBILITY})
+_CREDENTIAL_OR_PRIVATE_KEYS = frozenset({*SECRET_REFS.values(), VISIBILITY})
 # Keys that keep visitors out of a host that stays.
 RESTRICTING = PROTECTING.union(WHO_PASSES)
 # The similarity of a name with two typos, such as `blok-acess`, to the right one.
@@ -111,7 +111,7 @@ class IngressOptions:
         access: Who gets in. A lock (password, PIN or basic auth) names its Secret.
         require_login: The hosts need a login, which may come from Pangolin's dashboard.
         no_sso: The annotation `sso` is false.
-        lock_unreadable: An annotation for a lock or for a private host is unreadable.
+        credential_unreadable: An annotation for a lock or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
         has_rule_conflict: The rules refuse everyone only because those of a route and of its
             Gateway were merged.
@@ -133,7 +133,7 @@ class IngressOptions:
     rewrite: Rewrite | None = None
     require_login: bool = False
     no_sso: bool = field(default=False, compare=False)
-    lock_unreadable: bool = field(default=False, compare=False)
+    credential_unreadable: bool = field(default=False, compare=False)
     protection_unreadable: bool = field(default=False, compare=False)
     has_rule_conflict: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
@@ -178,10 +178,10 @@ def switch(values: Mapping[str, str | None], key: str, *, null: Switch = Switch.
     value = values[key]
     if value is None:
         return null
-    word = value.strip().lower()
-    if word in TRUE:
+    text = value.strip().lower()
+    if text in TRUE:
         return Switch.ON
-    return Switch.OFF if word in FALSE else Switch.UNREADABLE
+    return Switch.OFF if text in FALSE else Switch.UNREADABLE
 
 
 def read(
@@ -268,7 +268,8 @@ def with_misplaced(
         holds=True,
         unusable=options.unusable or problem,
         problems=problems,
-        lock_unreadable=options.lock_unreadable or not _LOCK_OR_PRIVATE_KEYS.isdisjoint(meant),
+        credential_unreadable=options.credential_unreadable
+        or not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(meant),
         protection_unreadable=options.protection_unreadable or not RESTRICTING.isdisjoint(meant),
     )
 
@@ -331,7 +332,7 @@ class _Reader:
             options,
             holds=bool(self.unreadable),
             hosts_unknown=bool(name_errors),
-            lock_unreadable=not _LOCK_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
+            credential_unreadable=not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
             unusable=next(iter([*name_errors, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
@@ -412,8 +413,8 @@ class _Reader:
         misspelt or `sso` is false. So does a private host. An unreadable `sso` requires one too,
         except beside a password, a PIN or basic authentication.
         """
-        has_lock = not self.values.keys().isdisjoint(SECRET_REFS.values())
-        if has_lock and self.state("sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
+        has_credential = not self.values.keys().isdisjoint(SECRET_REFS.values())
+        if has_credential and self.state("sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
             # Pangolin accepts either the lock or the login, so a login would let more people in.
             return False
         asked = self.protection("sso", "pic requires a login")
@@ -436,10 +437,10 @@ class _Reader:
         the same lock in `inherited`.
         """
 
-        def secret(lock: str) -> str | None:
-            given = inherited.locks.get(lock, "")
+        def secret(credential: str) -> str | None:
+            given = inherited.credentials.get(credential, "")
             parse = partial(access_values.secret, namespace=namespace, inherited=given)
-            return self.parsed(SECRET_REFS[lock], parse)
+            return self.parsed(SECRET_REFS[credential], parse)
 
         access = Access(
             self.parsed("sso-roles", access_values.roles),
@@ -597,4 +598,4 @@ def _subdomain(value: str) -> str:
 
 def _scheme(value: str) -> str:
     """Return the scheme that a word stands for; "" for an unknown word."""
-    return SCHEME_WORDS.get(value.lower(), "")
+    return SCHEME_ALIASES.get(value.lower(), "")

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from pic.model.backends import SCHEME_WORDS, RewriteType
+from pic.model.backends import SCHEME_ALIASES, RewriteType
 from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.sources.foreign import peers
@@ -117,7 +117,7 @@ KEYS = (
         "true, false",
         "true treats ImplementationSpecific paths as regular expressions",
     ),
-    Key("backend-scheme", ", ".join(SCHEME_WORDS), "sets the scheme of the backends"),
+    Key("backend-scheme", ", ".join(SCHEME_ALIASES), "sets the scheme of the backends"),
     *_ACCESS_KEYS,
     *(
         Key(
@@ -159,7 +159,7 @@ WHO_PASSES = (*PASSING.values(), "sso-provider")
 SENSITIVE = ("enabled", "sso", REQUIRE_LOGIN, "block-access", *WHO_PASSES)
 _SENSITIVE_BY_SIMPLIFIED = {simplified(name): name for name in SENSITIVE}
 # Pangolin's own words, which are no typos of the key that is one letter away, and short forms.
-_KNOWN_WORDS = {
+_KNOWN_SPELLINGS = {
     "ssoenabled": "sso",
     "roles": "sso-roles",
     "users": "sso-users",
@@ -167,23 +167,24 @@ _KNOWN_WORDS = {
     "private": VISIBILITY,
     "pinsecretref": SECRET_REFS["pincode"],
     **{
-        simplified(f"{lock}{end}"): name
-        for lock, name in SECRET_REFS.items()
+        simplified(f"{credential}{end}"): name
+        for credential, name in SECRET_REFS.items()
         for end in ("secret", "secret-name", "ref")
     },
 }
 
 
-def _meant_annotation(word: str) -> str | None:
-    """Return the annotation about access that `word` is a typo or a short form of; else None.
+def _meant_annotation(spelling: str) -> str | None:
+    """Return the annotation about access that `spelling` is a typo or a short form of; else None.
 
-    `word` is a name in lower case without separators, such as `blockacess`. A known word decides
+    `spelling` is a name in lower case without separators, such as `blockacess`. A known word decides
     first: `roles` means `sso-roles`, and `ssl` is no typo of `sso`.
     """
-    if word in _KNOWN_WORDS:
-        return _KNOWN_WORDS[word]
+    if spelling in _KNOWN_SPELLINGS:
+        return _KNOWN_SPELLINGS[spelling]
     return next(
-        (name for right, name in _SENSITIVE_BY_SIMPLIFIED.items() if is_one_edit(word, right)), None
+        (name for right, name in _SENSITIVE_BY_SIMPLIFIED.items() if is_one_edit(spelling, right)),
+        None,
     )
 
 

@@ -77,7 +77,7 @@ class LookAlikes:
             f"{prefix}{name}": name for name in self._name_by_simplified.values()
         }
         self._neighbours = (self._prefix, *neighbours)
-        self._first_word = prefix.partition(".")[0]
+        self._first_label = prefix.partition(".")[0]
         self._typo_for = mistakes
         self._foreign = foreign
         self.meant = lru_cache(maxsize=4096)(self._meant)
@@ -114,7 +114,7 @@ class LookAlikes:
         text = prefix.lower().rstrip("/")
         parts = text.split(".")
         return any(is_one_edit(text, near) for near in self._neighbours) or any(
-            is_one_edit(part, self._first_word) for part in parts
+            is_one_edit(part, self._first_label) for part in parts
         )
 
     def _meant(self, key: str) -> str | None:
@@ -133,5 +133,5 @@ class LookAlikes:
 
     def _intended_name(self, name: str) -> str | None:
         """Return pic's name for a name without prefix, which may have a typo; else None."""
-        word = simplified(name)
-        return self._name_by_simplified.get(word) or self._typo_for(word)
+        simple_name = simplified(name)
+        return self._name_by_simplified.get(simple_name) or self._typo_for(simple_name)

@@ -33,14 +33,16 @@ def flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str
     files = snapshot.files
     if not (files and files.secrets):
         return
-    locks = [
-        (it, Stamp.of(lock)) for it in plan.resources for lock in it.spec.access.locks.values()
+    credentials = [
+        (it, Stamp.of(credential))
+        for it in plan.resources
+        for credential in it.spec.access.credentials.values()
     ]
     # The first two fields of a stamp are the Secret's namespace and name.
-    named = {stamp[:2] for _, stamp in locks}
+    named = {stamp[:2] for _, stamp in credentials}
     unused_secrets = {key: it for key, it in files.secrets.items() if key not in named}
     is_complete = not (files.partial or snapshot.cluster_id)
-    for resource, stamp in locks:
+    for resource, stamp in credentials:
         why = _why_not_found(stamp, files.secrets, unused_secrets)
         if not why and is_complete and stamp[:2] not in files.secrets:
             why = (

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
+from pic.model.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
-from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, is_exhaustive, reached
+from pic.model.policy import MEMBERS, OPEN, PART_LABELS, AccessPolicy, Part, is_exhaustive, reached
 from pic.model.proxies import FilterKind
 from pic.model.serialise import Json
 from pic.planning.explain import readings
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
-_WORDS = {**WORDS, Part.BLOCKED: "block"}
+_PART_LABELS = {**PART_LABELS, Part.BLOCKED: "block"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +68,7 @@ class AccessMethods:
     def _parts(self, basis: Basis) -> dict[str, Knowledge]:
         """Return the parts that pic knows in one way, by words such as `share links`."""
         parts = self._knowledge.items()
-        return {_WORDS.get(part, part.value): it for part, it in parts if it.basis is basis}
+        return {_PART_LABELS.get(part, part.value): it for part, it in parts if it.basis is basis}
 
     @property
     def _is_whole(self) -> bool:
@@ -88,10 +88,10 @@ class AccessMethods:
 
     def _gaps(self) -> Iterator[str]:
         if remembered := self._parts(Basis.REMEMBERED):
-            words = _joined(list(remembered))
+            labels = _joined(list(remembered))
             when = readings.age(remembered.values(), self.now)
             compared = f", and last compared its own settings {when}" if when else ""
-            yield f"pic has not read the {words}{compared}"
+            yield f"pic has not read the {labels}{compared}"
         by_reason: dict[str, list[str]] = {}
         for part, knowledge in sorted(self._parts(Basis.UNKNOWN).items()):
             by_reason.setdefault(knowledge.why, []).append(part)
@@ -186,11 +186,11 @@ class AccessMethods:
     def _rule(self, rule: AccessRule, *, has_login: bool) -> str:
         subject = f"requests that match {rule.match} {rule.value} (which pic does not know)"
         if rule.kind:
-            subject = f"requests {rule.kind.words} {rule.value}"
-        fates = {ALLOW: "get in without a login" if has_login else "get in", DENY: "are refused"}
-        fate = fates.get(rule.action, "must log in" if has_login else "get in")
+            subject = f"requests {rule.kind.phrase} {rule.value}"
+        outcomes = {ALLOW: "get in without a login" if has_login else "get in", DENY: "are refused"}
+        outcome = outcomes.get(rule.action, "must log in" if has_login else "get in")
         mark = self._mark(is_own=rule in self.own.rules)
-        return f"{'all remaining requests' if rule.is_total else subject} {fate}{mark}"
+        return f"{'all remaining requests' if rule.is_total else subject} {outcome}{mark}"
 
     def _methods(self) -> Iterator[str]:
         """Yield who passes the login; nothing if there is none."""
@@ -201,8 +201,8 @@ class AccessMethods:
         if policy.emails == ():
             which = "whitelist" if not policy.is_read(Part.EMAILS) else "empty whitelist"
             yield f"whoever is on its {which}{self._mark(is_own=False)}"
-        for lock in policy.locks:
-            yield f"whoever has the {LOCKS[lock]}{self._mark(is_own=lock in self.own.locks)}"
+        for credential in policy.credentials:
+            yield f"whoever has the {CREDENTIALS[credential]}{self._mark(is_own=credential in self.own.credentials)}"
 
     def _members(self) -> Iterator[str]:
         yield f"administrators{self._mark(is_own=self.own.sso)}"
@@ -241,12 +241,12 @@ class AccessMethods:
             "sso": policy.sso,
             "policy": policy.shared or None,
             **{part.value: listed(part) for part in (Part.RULES, *MEMBERS, Part.EMAILS)},
-            "locks": [LOCKS[lock] for lock in policy.locks],
+            "locks": [CREDENTIALS[credential] for credential in policy.credentials],
             "clientCertificate": policy.certificate,
             "shareLinks": None if not policy.is_read(Part.LINKS) else policy.links,
             "unread": {part: it.why for part, it in self._parts(Basis.UNKNOWN).items()},
         }
 
 
-def _joined(words: Sequence[str]) -> str:
-    return f"{', '.join(words[:-1])} and {words[-1]}" if len(words) > 1 else words[0]
+def _joined(phrases: Sequence[str]) -> str:
+    return f"{', '.join(phrases[:-1])} and {phrases[-1]}" if len(phrases) > 1 else phrases[0]

@@ -125,8 +125,11 @@ def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Ent
         yield "file", source.origin
     if source.ending is Ending.IGNORED:
         yield from _stop(source)
-    for at, fate in enumerate(source.hosts):
-        yield "" if at else "host", f"{fate.host or '(no host)'} {accounts.state(fate, absent)}"
+    for at, outcome in enumerate(source.hosts):
+        yield (
+            "" if at else "host",
+            f"{outcome.host or '(no host)'} {accounts.state(outcome, absent)}",
+        )
 
 
 def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
@@ -140,17 +143,17 @@ def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
     if fault := _fault(explained, steps):
         return f"{host} is {fault}"
-    word = accounts.KEPT if explained.is_kept else ending
+    label = accounts.KEPT if explained.is_kept else ending
     if now := _live_access(explained):
         state = "is kept as it is" if explained.is_kept else "has a held change"
-        words = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"
-        return f"{host} {words}"
+        text = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"
+        return f"{host} {text}"
     if ending is Ending.EXPOSED:
         return f"{host} {_without_object(explained)}"
     # A refused host has the conflict as its cause.
     if explained.is_foreign and ending is not Ending.REFUSED:
-        word = f"in Pangolin, but pic does not manage it. See {wording.command('import')}"
-    return f"{host} is {word or _unasked(explained)}"
+        label = f"in Pangolin, but pic does not manage it. See {wording.command('import')}"
+    return f"{host} is {label or _unasked(explained)}"
 
 
 def _fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
@@ -162,8 +165,8 @@ def _fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
         return ""
     if live.is_bare or not live.policy.enabled:
         return "down"
-    word = "down" if is_down(steps) else "broken"
-    return f"{word} (access: {_live_access(explained)})"
+    state = "down" if is_down(steps) else "broken"
+    return f"{state} (access: {_live_access(explained)})"
 
 
 def _unasked(explained: Explanation) -> str:
@@ -255,10 +258,12 @@ def _stop(explained: Explanation | SourceAccount) -> Iterator[Entry]:
 
 def _source(claimant: Claimant, explained: Explanation) -> str:
     source = claimant.source
-    fate = claimant.fate
+    host_outcome = claimant.outcome
     origin = f" ({source.origin})" if source.origin else ""
-    word = accounts.state(fate, accounts.ALL_LIVE)
-    outcome = "" if fate.ending is explained.ending else f": {word}, {fate.stop.message}"
+    state = accounts.state(host_outcome, accounts.ALL_LIVE)
+    outcome = (
+        "" if host_outcome.ending is explained.ending else f": {state}, {host_outcome.stop.message}"
+    )
     noun = "port" if source.about.kind == SERVICE else "rule"
     return f"{source.about.title}{origin}, {noun} {claimant.rule}{outcome}"
 
@@ -270,7 +275,7 @@ def _fact(fact: Fact) -> Entry:
 def _paths(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield the paths that are in force, and those of the sources where they differ."""
     name = "port" if explained.port else "path"
-    asked = [it.target for it in explained.paths if it.target]
+    asked = [it.backend for it in explained.paths if it.backend]
     in_force = [_route(it, explained) for it in _in_force(explained.live) or ()]
     # For Pangolin itself, pic respells some paths.
     forms = [{_route(it, explained) for it in form} for form in (asked, paths.served(asked))]
@@ -278,14 +283,14 @@ def _paths(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entr
         yield from ((name, f"{it} (in force)") for it in dict.fromkeys(in_force))
         name = f"{name} wanted"
     for path in explained.paths:
-        if path.target is None:
+        if path.backend is None:
             # A host with steps has this problem among them, or as a notice.
             if not steps:
                 yield name, f"{path.problem} ({path.ingress.title})"
         elif path.scheme_origin in ("", DEFAULT):
-            yield name, _route(path.target, explained)
+            yield name, _route(path.backend, explained)
         else:
-            yield name, f"{_route(path.target, explained)} (scheme: {path.scheme_origin})"
+            yield name, f"{_route(path.backend, explained)} (scheme: {path.scheme_origin})"
 
 
 def _in_force(live: LiveResource | None) -> Sequence[Backend] | None:
@@ -293,12 +298,12 @@ def _in_force(live: LiveResource | None) -> Sequence[Backend] | None:
     return live.spec.targets if live and live.routing.is_read else None
 
 
-def _route(target: Backend, explained: Explanation) -> str:
-    return f"{explained.host if explained.port else ingress_words.path(target)} → {_url(target)}"
+def _route(backend: Backend, explained: Explanation) -> str:
+    return f"{explained.host if explained.port else ingress_words.path(backend)} → {_url(backend)}"
 
 
-def _url(target: Backend) -> str:
-    return f"{tables.scheme(target)}{target.ip}:{target.port}"
+def _url(backend: Backend) -> str:
+    return f"{tables.scheme(backend)}{backend.ip}:{backend.port}"
 
 
 def _record(record: RecordFact) -> str:
@@ -349,7 +354,7 @@ def as_json(
                 **serialise.source(claimant.source.about),
                 "file": claimant.source.origin or None,
                 "rule": claimant.rule,
-                **accounts.ending_json(claimant.fate),
+                **accounts.ending_json(claimant.outcome),
                 "settings": list(map(_json_fact, claimant.facts)),
             }
             for claimant in explained.claimants
@@ -395,19 +400,19 @@ def _json_path(path: PathFact) -> Json:
     return {
         "path": path.written or None,
         "ingress": path.ingress.short,
-        "backend": _url(path.target) if path.target else None,
+        "backend": _url(path.backend) if path.backend else None,
         "schemeOrigin": path.scheme_origin or None,
         "problem": path.problem or None,
     }
 
 
 def _json_in_force(live: LiveResource | None) -> list[Json] | None:
-    targets = _in_force(live)
-    if live is None or targets is None:
+    backends = _in_force(live)
+    if live is None or backends is None:
         return None
     return [
         {"path": None if live.port else ingress_words.path(it), "backend": _url(it)}
-        for it in targets
+        for it in backends
     ]
 
 

@@ -170,12 +170,12 @@ class ExposureReport:
 
 
 # Returns the state of a host in `pic status`, and the steps of a request to it.
-Says = Callable[[Explanation], tuple[str, Sequence[LinkResult]]]
+StatusLookup = Callable[[Explanation], tuple[str, Sequence[LinkResult]]]
 SILENT: tuple[str, Sequence[LinkResult]] = ("", ())
 
 
 def rows(
-    explainer: Explainer, says: Says = lambda _: SILENT, *, everything: bool = False
+    explainer: Explainer, says: StatusLookup = lambda _: SILENT, *, everything: bool = False
 ) -> tuple[HostRow, ...]:
     """Return a row for each host, by its name.
 
@@ -207,7 +207,7 @@ def unplaced(notices: Iterable[Notice], shown: Iterable[HostRow]) -> tuple[Notic
     return tuple(it for it in notices if hosts.isdisjoint(it.named_hosts))
 
 
-def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
+def row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> HostRow:
     """Return the row of a host."""
     readiness, steps = says(explained)
     errors = list(chain.troubles(steps)) if readiness == HostState.ERROR else []
@@ -223,7 +223,7 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         if name != explanation.WHO
     )
     waiting = accounts.find_waiting(
-        (claimant.fate for claimant in explained.claimants),
+        (claimant.outcome for claimant in explained.claimants),
         (held for held in explained.held if held.digest not in explained.unoffered),
     )
     return HostRow(
@@ -408,7 +408,7 @@ def counts(exposure: ExposureReport) -> str:
     """Return the page in one line: the hosts, those that are public, and what changed lately."""
     rows = [it for it in exposure.rows if it.state not in ASIDE]
     # A host can be held and in error at once.
-    states = Counter(word for host in rows for word in {host.state, host.readiness, host.waiting})
+    states = Counter(state for host in rows for state in {host.state, host.readiness, host.waiting})
     parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
     told = (
         HostState.FAILED,
@@ -418,14 +418,14 @@ def counts(exposure: ExposureReport) -> str:
         HostState.REFUSED,
         HostState.ERROR,
     )
-    parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
+    parts += [f"{states[it]:,} {_STATE_LABELS.get(it, it)}" for it in told if states[it]]
     aside = len(exposure.rows) - len(rows)
     others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
     more = [f"{others} ignored or no longer exposed"] if aside else []
     return ". ".join([", ".join(parts), *more, *_lately(exposure, {it.host for it in rows})])
 
 
-_WORDS = {HostState.ERROR: "in error"}
+_STATE_LABELS = {HostState.ERROR: "in error"}
 
 
 def _sizes(shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]) -> Iterator[str]:

@@ -131,7 +131,9 @@ def _details(happening: Happening) -> list[str]:
 def _plain(change: FieldChange) -> FieldChange:
     """Return a change whose lists of names are separated by commas, and not written as JSON."""
     old, new = (
-        ", ".join(it) if it and isinstance(it, list) and all(isinstance(x, str) for x in it) else it
+        ", ".join(it)
+        if it and isinstance(it, list) and all(isinstance(name, str) for name in it)
+        else it
         for it in (change.old, change.new)
     )
     return FieldChange(change.path, old, new)

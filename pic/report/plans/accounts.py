@@ -9,7 +9,16 @@ from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import INGRESS
-from pic.model.notices import Ending, Held, HostFate, Ignored, Reason, SourceAccount, Stop, counts
+from pic.model.notices import (
+    Ending,
+    Held,
+    HostOutcome,
+    Ignored,
+    Reason,
+    SourceAccount,
+    Stop,
+    counts,
+)
 from pic.model.plan import Plan
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
@@ -39,24 +48,26 @@ _STATES = (
 _NOT_LIVE = (FAILED, Ending.REFUSED, UNKNOWN, PLANNED)
 
 
-def state(fate: HostFate, absent: Mapping[str, str]) -> str:
+def state(outcome: HostOutcome, absent: Mapping[str, str]) -> str:
     """Return the ending of a host, or its word if it is exposed only in the plan."""
-    word = KEPT if fate.is_kept else fate.ending.value
-    return absent.get(fate.host, word) if fate.ending is Ending.EXPOSED else word
+    state = KEPT if outcome.is_kept else outcome.ending.value
+    return absent.get(outcome.host, state) if outcome.ending is Ending.EXPOSED else state
 
 
 def state_of(source: SourceAccount, absent: Mapping[str, str]) -> str:
     """Return the same for an Ingress, which is as its best host is."""
-    words = [state(fate, absent) for fate in source.hosts if fate.ending is Ending.EXPOSED]
-    held = [fate.is_kept for fate in source.hosts if fate.ending is Ending.HELD]
+    states = [
+        state(outcome, absent) for outcome in source.hosts if outcome.ending is Ending.EXPOSED
+    ]
+    held = [outcome.is_kept for outcome in source.hosts if outcome.ending is Ending.HELD]
     ending = KEPT if held and all(held) else source.ending.value
-    return max(words, key=_STATES.index, default=ending)
+    return max(states, key=_STATES.index, default=ending)
 
 
-def find_waiting(fates: Iterable[HostFate], held: Iterable[Held]) -> dict[str, str]:
+def find_waiting(outcomes: Iterable[HostOutcome], held: Iterable[Held]) -> dict[str, str]:
     """Return `held` or `kept` by host. Reports add that word to the state of a live host."""
-    words = {change.host: Ending.HELD.value for change in held}
-    return words | {fate.host: KEPT for fate in fates if fate.is_kept}
+    states = {change.host: Ending.HELD.value for change in held}
+    return states | {outcome.host: KEPT for outcome in outcomes if outcome.is_kept}
 
 
 def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
@@ -68,13 +79,13 @@ def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_L
     """
     by_host: dict[object, str] = {}
     for source in sources:
-        for fate in source.hosts:
-            key = fate.host or source.about
+        for outcome in source.hosts:
+            key = outcome.host or source.about
             # A host that several sources ask for counts once, as that of a source which gets it.
             if by_host.get(key) in (None, Ending.IGNORED, Ending.REFUSED):
-                by_host[key] = state(fate, absent)
+                by_host[key] = state(outcome, absent)
     hosts = Counter(by_host.values())
-    parts = [f"{counted(hosts[word], 'host')} {word}" for word in _NOT_LIVE if hosts[word]]
+    parts = [f"{counted(hosts[state], 'host')} {state}" for state in _NOT_LIVE if hosts[state]]
     ignored = Counter(it.about.kind for it in sources if it.ending is Ending.IGNORED)
     if ingresses := ignored.pop(INGRESS, 0):
         parts.append(f"{ingresses:,} {INGRESS if ingresses == 1 else 'Ingresses'} ignored")
@@ -114,7 +125,7 @@ def _order(source: SourceAccount) -> tuple[int, bool, tuple[str, str]]:
 
 
 def _row(source: SourceAccount) -> tuple[str | None, ...]:
-    hosts = ", ".join(fate.host for fate in source.hosts if fate.host)
+    hosts = ", ".join(outcome.host for outcome in source.hosts if outcome.host)
     name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
     stop = source.stop
     return (
@@ -138,20 +149,20 @@ def table(rows: Section) -> list[dict[str, str]]:
 def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
     """Yield the hosts that Ingresses ask for, and that failed, are held, refused or not live."""
     failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-    words = {**absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
-    fates = [
-        (fate.ending.value if fate.is_kept else state(fate, words), source, fate)
+    states = {**absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
+    outcomes = [
+        (outcome.ending.value if outcome.is_kept else state(outcome, states), source, outcome)
         for source in plan.sources
-        for fate in source.hosts
+        for outcome in source.hosts
     ]
-    for word, source, fate in sorted(fates, key=lambda it: _STATES.index(it[0])):
-        if word not in (Ending.EXPOSED, Ending.IGNORED):
-            stop = _stops().get(word, fate.stop)
-            if word == FAILED:
-                stop = Stop(Reason.HOST_FAILED, failures[fate.host])
+    for state, source, outcome in sorted(outcomes, key=lambda it: _STATES.index(it[0])):
+        if state not in (Ending.EXPOSED, Ending.IGNORED):
+            stop = _stops().get(state, outcome.stop)
+            if state == FAILED:
+                stop = Stop(Reason.HOST_FAILED, failures[outcome.host])
             yield {
-                "state": word,
-                "host": fate.host or None,
+                "state": state,
+                "host": outcome.host or None,
                 "namespace": source.about.namespace,
                 "ingress": source.about.key[1],
                 "reason": stop.reason or None,
@@ -189,7 +200,9 @@ def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
 
 def none_exposed(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
     """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
-    tally = Counter(state(fate, absent) for it in sources for fate in it.hosts if fate.host)
+    tally = Counter(
+        state(outcome, absent) for it in sources for outcome in it.hosts if outcome.host
+    )
     count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
     if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[KEPT] or tally[UNKNOWN]:
         return ""
@@ -211,11 +224,13 @@ def _json_row(source: SourceAccount) -> Json:
         **serialise.source(source.about),
         "file": source.origin or None,
         **ending_json(source),
-        "hosts": [{"host": fate.host or None, **ending_json(fate)} for fate in source.hosts],
+        "hosts": [
+            {"host": outcome.host or None, **ending_json(outcome)} for outcome in source.hosts
+        ],
     }
 
 
-def ending_json(account: SourceAccount | HostFate) -> Json:
+def ending_json(account: SourceAccount | HostOutcome) -> Json:
     """Return what became of an Ingress or of one of its hosts, and why, as JSON."""
     return {
         "ending": account.ending.value,

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from pic.core.text import visible
 from pic.model import field_paths
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.backends import UNKNOWN_PORT, Backend, MatchType
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
@@ -27,10 +27,10 @@ _NAMES = {
     field_paths.of_access("responseHeaders"): "response headers",
     field_paths.of_access("healthChecks"): "health checks",
     field_paths.MADE_BY: "managed by",
-    **{field_paths.of_lock(lock): word for lock, word in LOCKS.items()},
+    **{field_paths.of_lock(credential): label for credential, label in CREDENTIALS.items()},
     **{field_paths.of_access(it.key): it.annotation for it in OPTIONS},
 }
-_OF_BACKEND = {
+_BACKEND_FIELD_NAMES = {
     "ip": "backend address",
     "port": "backend port",
     "method": "backend-scheme",
@@ -91,9 +91,12 @@ def ways_in(host: Resource) -> Iterator[str]:
     access = host.spec.access
     if host.port:
         yield "A port has no login."
-    if access.locks:
+    if access.credentials:
         # Any one method lets a visitor in, so a password must not look like the only one.
-        methods = [*(["sso"] if host.spec.http.sso else []), *(LOCKS[it] for it in access.locks)]
+        methods = [
+            *(["sso"] if host.spec.http.sso else []),
+            *(CREDENTIALS[it] for it in access.credentials),
+        ]
         yield f"login with: {' or '.join(methods)}"
     for title, values in (
         ("roles", access.roles),
@@ -119,14 +122,16 @@ def name_of(path: str) -> str:
 
 
 def _of_backend(key: str) -> str:
-    return _OF_BACKEND.get(key) or key.replace("healthCheck", "health check").replace(".", " ")
+    return _BACKEND_FIELD_NAMES.get(key) or key.replace("healthCheck", "health check").replace(
+        ".", " "
+    )
 
 
 def _implied(update: Update) -> Iterator[str]:
     """Yield the fields whose change follows from the old and the new access of a host."""
     sides = (update.live.policy, update.resource.policy)
     levels = {it.level for it in sides}
-    has_other_login = any(it.locks or it.emails for it in sides)
+    has_other_login = any(it.credentials or it.emails for it in sides)
     if levels == {AccessLevel.PUBLIC, AccessLevel.LOGIN} and not has_other_login:
         yield field_paths.SSO
     if AccessLevel.BLOCKED in levels and levels - {AccessLevel.BLOCKED, AccessLevel.OFF}:

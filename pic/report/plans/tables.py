@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model import field_paths
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
@@ -28,7 +28,9 @@ from pic.report.layout import groups
 from pic.report.layout.sections import Column, Row, Section
 
 BY_HAND = "(not set by pic)"
-_LOCK_FIELDS = {field_paths.of_lock(lock): word for lock, word in LOCKS.items()}
+_CREDENTIAL_FIELDS = {
+    field_paths.of_lock(credential): label for credential, label in CREDENTIALS.items()
+}
 
 
 def waiting(plan: Plan) -> frozenset[str]:
@@ -61,9 +63,9 @@ def _limits(resource: Resource) -> Iterator[str]:
     if resource.port:
         yield "a port has no login"
     # Any one method lets a visitor in, so a lock must not look like the only one.
-    if parts.locks and resource.spec.http.sso:
+    if parts.credentials and resource.spec.http.sso:
         yield "sso"
-    yield from map(LOCKS.__getitem__, parts.locks)
+    yield from map(CREDENTIALS.__getitem__, parts.credentials)
     counts = {
         "role": parts.roles,
         "user": parts.users,
@@ -78,16 +80,16 @@ def _limits(resource: Resource) -> Iterator[str]:
 def backends(resource: Resource | LiveResource) -> list[str]:
     """Return each path of a host with the backend that serves it."""
     if resource.port:
-        return [f"{target.ip}:{target.port}" for target in resource.spec.targets]
+        return [f"{backend.ip}:{backend.port}" for backend in resource.spec.targets]
     return [
-        f"{target.path or '/'} → {scheme(target)}{target.ip}:{target.port}"
-        for target in resource.spec.targets
+        f"{backend.path or '/'} → {scheme(backend)}{backend.ip}:{backend.port}"
+        for backend in resource.spec.targets
     ]
 
 
-def scheme(target: Backend) -> str:
+def scheme(backend: Backend) -> str:
     """Return the scheme of a backend with its separator; empty if a live object does not say it."""
-    return f"{target.method}://" if target.method else ""
+    return f"{backend.method}://" if backend.method else ""
 
 
 def tunnel(resource: Resource | LiveResource) -> str:
@@ -140,7 +142,7 @@ def folding(section: Section) -> Section:
 
 def all_fields(update: Update) -> Sequence[FieldChange]:
     """Return the fields of an update, in which a lock that others have set is not absent."""
-    had = {field_paths.of_lock(lock) for lock in update.live.policy.locks}
+    had = {field_paths.of_lock(credential) for credential in update.live.policy.credentials}
     return [
         replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
     ]
@@ -229,7 +231,7 @@ def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
     """Return the name of a field and both of its values; a lock is shown by its Secret."""
     if field == UNKNOWN_ACCESS:
         return field.path, "(not read)", "as asked; no difference is known"
-    if (word := _LOCK_FIELDS.get(field.path)) is None:
+    if (label := _CREDENTIAL_FIELDS.get(field.path)) is None:
         return field.path, value(field.old), value(field.new)
     old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
     if field.old == BY_HAND:
@@ -238,10 +240,10 @@ def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
         old = f"({field.old})"
     if old and new:
         # A basic login is sent with each request, and has no session.
-        is_basic = word == LOCKS["basic_auth"]
+        is_basic = label == CREDENTIALS["basic_auth"]
         ends = "the old one stops working" if is_basic else "visitors must log in again"
         new = f"{new} ({ends})"
-    return word, old, new
+    return label, old, new
 
 
 def value(field: object) -> str | None:

@@ -120,7 +120,7 @@ def counts(plan: Plan) -> str:
 def _held_count(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
     waits = tables.waiting(plan)
     tally = Counter(tables.stays(item, waits) for item in items if item.held)
-    return [f"{count} of them {word}" for word, count in sorted(tally.items())]
+    return [f"{count} of them {label}" for label, count in sorted(tally.items())]
 
 
 def _hosts(plan: Plan, view: View) -> str:

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.backends import ALLOWED_SCHEMES, SCHEME_WORDS, RewriteType
+from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, RewriteType
 from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
@@ -358,7 +358,11 @@ _GRAMMAR = (
     ("require-login", _IS_SWITCH, "true or false"),
     ("block-access", _IS_SWITCH, "true or false"),
     ("path-regex", _IS_SWITCH, "true or false"),
-    ("backend-scheme", f"{{}}.lowerAscii() in {cel.texts(sorted(SCHEME_WORDS))}", ALLOWED_SCHEMES),
+    (
+        "backend-scheme",
+        f"{{}}.lowerAscii() in {cel.texts(sorted(SCHEME_ALIASES))}",
+        ALLOWED_SCHEMES,
+    ),
     # Of access as code, it judges what a regular expression can.
     ("sso-roles", _SOME_NAME, "names, separated by commas"),
     ("sso-users", _SOME_NAME, "names, separated by commas"),
@@ -409,8 +413,8 @@ def _value(key: str) -> str:
     return f"variables.annotations[?{cel.text(key)}].orValue('').trim()"
 
 
-def _is(key: str, words: Iterable[str]) -> str:
-    return f"{_value(key)}.lowerAscii() in {cel.texts(sorted(words))}"
+def _is(key: str, values: Iterable[str]) -> str:
+    return f"{_value(key)}.lowerAscii() in {cel.texts(sorted(values))}"
 
 
 def _name_in(key: str, pattern: str) -> str:

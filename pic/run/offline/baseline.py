@@ -99,5 +99,5 @@ class Baseline:
 
 def _hosts_with_ending(plan: Plan, *endings: Ending) -> set[str]:
     """Return the hosts whose planning had one of the given results, such as refused or held."""
-    fates = (fate for source in plan.sources for fate in source.hosts)
-    return {it.host for it in fates if it.host and it.ending in endings}
+    outcomes = (outcome for source in plan.sources for outcome in source.hosts)
+    return {it.host for it in outcomes if it.host and it.ending in endings}

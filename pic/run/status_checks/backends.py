@@ -62,11 +62,11 @@ class Backends:
 
     def _missing_live_backends(self, host: HostUnderCheck) -> Iterator[str]:
         """Yield a message for each backend of a live host whose Service or port does not exist."""
-        for target in host.live.spec.targets:
-            if not target.ip.endswith(f".svc.{self._settings.cluster_domain}"):
+        for backend in host.live.spec.targets:
+            if not backend.ip.endswith(f".svc.{self._settings.cluster_domain}"):
                 continue
-            for backend in services_at([target.ip]):
-                yield from self._missing(backend.namespace, backend.service, target.port)
+            for service in services_at([backend.ip]):
+                yield from self._missing(service.namespace, service.service, backend.port)
 
     def _missing_route_backends(
         self, host: HostUnderCheck, virtual_host: "VirtualHost"

@@ -6,7 +6,7 @@ from pic.model.notices import Reason
 from pic.model.plan import TunnelRef
 from pic.model.policy import MEMBERS
 from pic.model.problems import HostProblem, Link, ReadyState
-from pic.planning.ownership.edits import has_edited_targets
+from pic.planning.ownership.edits import has_edited_backends
 from pic.run.status_checks.host import HostUnderCheck
 
 
@@ -24,7 +24,7 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
     if host.notices_with(Reason.HELD):
         advice = "Approve or undo its held change, so that pic can repair it"
-    if has_edited_targets(live, host.entry):
+    if has_edited_backends(live, host.entry):
         message = "its paths or backends are not as pic set them"
         yield HostProblem(Link.RESOURCE, ReadyState.ERROR, message, advice=advice)
     if lost := _lost_sites(host):

@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from pic.core.json_values import Raw
 from pic.model.files import FileEntry, FilesRead
 from pic.model.names import SERVICE
-from pic.settings.fields import GatewayTarget
+from pic.settings.fields import GatewayDestination
 from pic.settings.kinds import register_namespace
 from pic.settings.other_sources import PROJECT
 from pic.settings.parse import Settings
@@ -31,7 +31,7 @@ class Gatekeepers:
     """The workloads of both sides of a review that run pic or a listed proxy."""
 
     def __init__(self, sides: Sequence[FilesRead], settings: Settings) -> None:
-        gateways = [it for it in settings.gateways if it.target is GatewayTarget.GATEWAY]
+        gateways = [it for it in settings.gateways if it.target is GatewayDestination.GATEWAY]
         self._has_gateways = bool(gateways)
         self._services = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
         entries = [entry for side in sides for entry in side.entries]
@@ -112,12 +112,14 @@ def _images(body: Raw) -> Iterator[str]:
 
 def _command_line(container: Raw) -> str:
     lists = (container.get(key) for key in ("command", "args"))
-    return " ".join(str(it) for words in lists if isinstance(words, list) for it in words)
+    return " ".join(
+        str(it) for arguments in lists if isinstance(arguments, list) for it in arguments
+    )
 
 
 def _namespaces_of_release(files: FilesRead) -> Iterator[str]:
     """Yield the namespaces that a release of pic's chart names."""
     for body in (it.body for it in files.producers if settings_file.installs_pic(it.body)):
-        target = word(body, "spec", "targetNamespace")
-        yield target or word(body, "spec", "destination", "namespace")
+        destination = word(body, "spec", "targetNamespace")
+        yield destination or word(body, "spec", "destination", "namespace")
         yield word(body, "metadata", "namespace")

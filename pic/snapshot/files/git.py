@@ -79,8 +79,8 @@ class Repository:
         folder.mkdir()
         self._output("read-tree", commit, GIT_INDEX_FILE=index)
         # Git LFS would download each of its files, for which a job may lack the credentials.
-        words = "checkout-index", "--all", f"--prefix={folder}/"
-        self._output(*words, GIT_INDEX_FILE=index, GIT_LFS_SKIP_SMUDGE="1")
+        arguments = "checkout-index", "--all", f"--prefix={folder}/"
+        self._output(*arguments, GIT_INDEX_FILE=index, GIT_LFS_SKIP_SMUDGE="1")
         return folder
 
     def tracks(self, path: Path) -> bool:
@@ -102,9 +102,9 @@ class Repository:
         """Return the folders of a commit whose files are in other repositories."""
         return self._links("ls-tree", "-r", commit)
 
-    def _links(self, *words: str) -> list[Path]:
+    def _links(self, *arguments: str) -> list[Path]:
         """Return the submodules in a listing whose entries begin with their mode."""
-        links = (it for it in self._names(*words) if it.startswith(_SUBMODULE_MODE))
+        links = (it for it in self._names(*arguments) if it.startswith(_SUBMODULE_MODE))
         return [self.root / it.partition("\t")[2] for it in links]
 
     def stored_elsewhere(self, commit: str) -> set[Path]:
@@ -115,13 +115,13 @@ class Repository:
 
     def changed_since(self, commit: str) -> set[Path]:
         """Return the tracked files in which the checkout differs from a commit."""
-        words = "diff", "--name-only", "--no-renames", "--ignore-submodules=none", commit, "--"
-        return {self.root / it for it in self._names(*words, GIT_OPTIONAL_LOCKS="0")}
+        arguments = "diff", "--name-only", "--no-renames", "--ignore-submodules=none", commit, "--"
+        return {self.root / it for it in self._names(*arguments, GIT_OPTIONAL_LOCKS="0")}
 
     def ignored(self) -> list[Path]:
         """Return the untracked files and folders that git ignores."""
-        words = "ls-files", "--others", "--ignored", "--exclude-standard", "--directory"
-        return [self.root / it for it in self._names(*words)]
+        arguments = "ls-files", "--others", "--ignored", "--exclude-standard", "--directory"
+        return [self.root / it for it in self._names(*arguments)]
 
     def copy_origin(self, folder: Path) -> None:
         """Make a folder a repository whose remote `origin` is this one's, without credentials."""
@@ -131,19 +131,19 @@ class Repository:
         if url:
             copy._output("config", f"remote.{_ORIGIN}.url", _CREDENTIALS.sub(r"\1", url))
 
-    def _names(self, command: str, *words: str, **variables: str) -> list[str]:
-        return list(filter(None, self._output(command, "-z", *words, **variables).split("\0")))
+    def _names(self, command: str, *arguments: str, **variables: str) -> list[str]:
+        return list(filter(None, self._output(command, "-z", *arguments, **variables).split("\0")))
 
-    def _output(self, *words: str, **variables: str) -> str:
-        result = self._run(*words, **variables)
+    def _output(self, *arguments: str, **variables: str) -> str:
+        result = self._run(*arguments, **variables)
         if result.returncode:
             raise SettingsError([f"git cannot read {self.root}: {result.stderr.strip()}"])
         return result.stdout
 
-    def _run(self, *words: str, **variables: str) -> subprocess.CompletedProcess[str]:
+    def _run(self, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
         try:
             return subprocess.run(  # noqa: S603 - no shell
-                ["git", "-C", str(self.root), *words],  # noqa: S607 - the user's git
+                ["git", "-C", str(self.root), *arguments],  # noqa: S607 - the user's git
                 env={**os.environ, "GIT_LITERAL_PATHSPECS": "1", **variables},
                 capture_output=True,
                 encoding="utf-8",

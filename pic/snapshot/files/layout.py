@@ -44,7 +44,7 @@ class Layout:
         charts = (PurePath(it).parent for it in files if it.endswith(f"/{CHART}"))
         self._templates = {chart / "templates" for chart in charts}
         # By paths relative to the top of the repository, which may be any folder above the files.
-        self._targets: dict[tuple[str, ...], set[Placement]] = defaultdict(set)
+        self._flux_placements: dict[tuple[str, ...], set[Placement]] = defaultdict(set)
         self._defaults: dict[tuple[str, ...], set[str]] = defaultdict(set)
         for path, documents in files.items():
             for document in documents:
@@ -55,8 +55,10 @@ class Layout:
         if group_of(body) == OF_FLUX:
             variables = part(spec, "postBuild", "substitute").items()
             pairs = tuple(sorted((name, text(value)) for name, value in variables))
-            target = word(spec, "targetNamespace")
-            self._targets[_parts(spec)].add(Placement(target, bool(target), pairs))
+            destination = word(spec, "targetNamespace")
+            self._flux_placements[_parts(spec)].add(
+                Placement(destination, bool(destination), pairs)
+            )
         elif (group_of(body), body.get("kind")) == ("argoproj.io", "Application"):
             for source in (*maps_at(spec, "source"), *maps_at(spec, "sources")):
                 self._defaults[_parts(source)].add(word(spec, "destination", "namespace"))
@@ -72,7 +74,7 @@ class Layout:
 
     def __bool__(self) -> bool:
         """Say whether any file says something about another."""
-        return bool(self._kustomizations or self._targets or self._defaults)
+        return bool(self._kustomizations or self._flux_placements or self._defaults)
 
     def is_input(self, path: str) -> bool:
         """Say whether a file is only a patch, or the data of a generated ConfigMap or Secret."""
@@ -107,7 +109,7 @@ class Layout:
             # The outermost kustomization wins. Flux overrides it, and Argo CD does not.
             if namespace := self._kustomizations.get(place):
                 inner = inner._replace(namespace=namespace, overrides=is_listed)
-            applied = [_under_flux(it, inner) for it in _at(self._targets, place)]
+            applied = [_under_flux(it, inner) for it in _at(self._flux_placements, place)]
             defaults = _at(self._defaults, place)
             applied += [inner._replace(namespace=inner.namespace or it) for it in defaults]
             # No tool applies an object without a namespace, so a patch or a replacement sets one.

@@ -310,9 +310,9 @@ def _digest(path: Path, root: str) -> str:
     try:
         if path.is_symlink():
             # A branch can change what a link leads to, if that is in the repository.
-            target = Path(os.path.realpath(path))
-            is_inside = root and target.is_relative_to(root) and not target.is_symlink()
-            return f"link to {path.readlink()} {_digest(target, root) if is_inside else ''}"
+            destination = Path(os.path.realpath(path))
+            is_inside = root and destination.is_relative_to(root) and not destination.is_symlink()
+            return f"link to {path.readlink()} {_digest(destination, root) if is_inside else ''}"
         if not path.is_file():
             return ""
         with path.open("rb") as content:

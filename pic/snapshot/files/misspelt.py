@@ -50,14 +50,16 @@ def _near_kind(written: str, spec: Raw) -> str:
 
 def _other_kind(written: str, body: Raw) -> str:
     """Return the kind that pic reads and that an object seems to mean, whatever its spec has."""
-    word = written.strip().lower()
-    near = [it.name for it in KINDS if is_one_edit(word, it.name.lower()) or word == it.plural]
+    spelling = written.strip().lower()
+    near = [
+        it.name for it in KINDS if is_one_edit(spelling, it.name.lower()) or spelling == it.plural
+    ]
     if not written and isinstance(part(body, "spec").get("ports"), list):
         near = [SERVICE]
     if not near:
         return ""
     # Kinds begin with a capital. Any other slip may be a kind of another project.
-    is_slip = word == near[0].lower() and written != near[0]
+    is_slip = spelling == near[0].lower() and written != near[0]
     speaks = (any(map(is_our_key, it)) for it in maps_in(body))
     return near[0] if is_slip or any(speaks) else ""
 

@@ -103,6 +103,6 @@ def _shown(resource: LiveResource) -> tuple[object, ...]:
     return resource.host, flags, spec.tunnel, tuple(map(_defaulted, spec.targets))
 
 
-def _defaulted(target: Backend) -> Backend:
-    priority = DEFAULT_PRIORITY if target.priority is None else target.priority
-    return replace(target, method=target.method or DEFAULT_METHOD, priority=priority)
+def _defaulted(backend: Backend) -> Backend:
+    priority = DEFAULT_PRIORITY if backend.priority is None else backend.priority
+    return replace(backend, method=backend.method or DEFAULT_METHOD, priority=priority)

@@ -78,8 +78,8 @@ def _own_mark(body: Raw) -> Mark:
 def flux_release_name(body: Raw) -> str:
     """Return the name of the release that Flux installs for a HelmRelease."""
     own = _own_mark(body)
-    target = word(body, "spec", "targetNamespace")
-    name = f"{target}-{own.name}" if target else own.name
+    destination = word(body, "spec", "targetNamespace")
+    name = f"{destination}-{own.name}" if destination else own.name
     if len(name) > _LONGEST_RELEASE:
         name = f"{name[:40]}-{hashlib.sha256(name.encode(errors='replace')).hexdigest()[:12]}"
     return word(body, "spec", "releaseName") or name
@@ -87,8 +87,8 @@ def flux_release_name(body: Raw) -> str:
 
 def _flux_release(body: Raw) -> _Marks:
     own = _own_mark(body)
-    target = word(body, "spec", "targetNamespace")
-    release = Mark(HELM, target or own.namespace, flux_release_name(body))
+    destination = word(body, "spec", "targetNamespace")
+    release = Mark(HELM, destination or own.namespace, flux_release_name(body))
     # `helm template` does not run post-renderers, which may patch an Ingress.
     return ((own,),) if part(body, "spec").get("postRenderers") else ((own,), (release,))
 
@@ -118,9 +118,10 @@ def _argo_contents(body: Raw) -> list[Raw]:
 
 def _argo_releases(body: Raw) -> _Marks:
     name = name_of(body)
-    target = word(body, "spec", "destination", "namespace")
+    destination = word(body, "spec", "destination", "namespace")
     marks = tuple(
-        Mark(HELM, target, word(it, "helm", "releaseName") or name) for it in _argo_contents(body)
+        Mark(HELM, destination, word(it, "helm", "releaseName") or name)
+        for it in _argo_contents(body)
     )
     # The output of one source does not stand for another source with the same release name.
     return (Mark(ARGO, "", name),), marks if len(set(marks)) == len(marks) else ()

@@ -27,7 +27,7 @@ from pic.snapshot.files.bounded_reading import MIB
 SECONDS = 300.0
 # The end of what a tool says has the cause of its failure.
 LONGEST_MESSAGE = 2000
-_LAST_WORDS_SECONDS = 1.0
+_LAST_OUTPUT_SECONDS = 1.0
 _ENABLE_HELM = "--enable-helm"
 
 # A chart may make an object only if the cluster has its kind. Helm alone knows no kinds.
@@ -90,14 +90,14 @@ class Rendering:
         """
         command = [*self._command(path), *filter(None, [self.release])]
         where = f"{' '.join(command)} {path}"
-        words = [*command, path]
+        argv = [*command, path]
         if self.tool is Tool.HELM:
             # kustomize takes the namespace from its files.
-            words += ("--namespace", self.namespace) if self.namespace else ()
-            words += ("--api-versions", API_VERSIONS)
-        result = run(words, where, limit, self.seconds)
+            argv += ("--namespace", self.namespace) if self.namespace else ()
+            argv += ("--api-versions", API_VERSIONS)
+        result = run(argv, where, limit, self.seconds)
         if result.code:
-            lacks_helm = _ENABLE_HELM in result.said and _ENABLE_HELM not in words
+            lacks_helm = _ENABLE_HELM in result.said and _ENABLE_HELM not in argv
             hint = f"; pass --render {Tool.KUSTOMIZE_HELM}" if lacks_helm else ""
             raise ManifestError(where, f"{result.failure}{hint}")
         return where, result.output
@@ -200,5 +200,5 @@ class _Tail:
 
     def text(self) -> str:
         """Return the end of what the tool wrote, in one line."""
-        self._thread.join(_LAST_WORDS_SECONDS)
+        self._thread.join(_LAST_OUTPUT_SECONDS)
         return blanked(self._kept.decode("utf-8", "replace")).strip() or "it printed no message"

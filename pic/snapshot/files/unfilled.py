@@ -20,7 +20,7 @@ def variable_of(body: Raw, live: Raw) -> str:
         "identity": [metadata.get("name"), metadata.get("namespace")],
         "spec": {key: value for key, value in part(body, "spec").items() if key not in _UNREAD},
         "annotations": [
-            value for key, value in annotations.items() if any(word in key for word in _OUR_KEYS)
+            value for key, value in annotations.items() if any(name in key for name in _OUR_KEYS)
         ],
     }
     found = (value for _, _, value, _ in texts(read) if "${" in value and value not in literal)

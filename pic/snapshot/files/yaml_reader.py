@@ -385,12 +385,12 @@ def _line(event: yaml.Event) -> int:
     return event.start_mark.line + 1 if event.start_mark else 1
 
 
-def _cased(*words: str) -> Iterator[str]:
-    for word in words:
-        yield from (word, word.capitalize(), word.upper())
+def _cased(*literals: str) -> Iterator[str]:
+    for literal in literals:
+        yield from (literal, literal.capitalize(), literal.upper())
 
 
-_WORDS: Mapping[str, bool | None] = {
+_LITERALS: Mapping[str, bool | None] = {
     **dict.fromkeys(("", "~", *_cased("null"))),
     **dict.fromkeys(_cased("true", "yes", "on", "y"), True),
     **dict.fromkeys(_cased("false", "no", "off", "n"), False),
@@ -407,8 +407,8 @@ _DATE = re.compile(r"[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt \t].*)?")
 
 def parse_scalar(text: str) -> object:
     """Return the value of a scalar without quotes, as kubectl reads it."""
-    if text in _WORDS:
-        return _WORDS[text]
+    if text in _LITERALS:
+        return _LITERALS[text]
     if text[0] not in _NUMBER_STARTS or len(text) > LONGEST_NUMBER:
         return text
     if _INTEGER.fullmatch(text):

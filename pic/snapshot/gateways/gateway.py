@@ -70,12 +70,12 @@ def grant(body: Raw) -> Grant:
     """Parse a ReferenceGrant, of version v1 or v1beta1."""
     spec = map_field(body, "spec")
     origins = maps_field(spec, "spec.from")
-    targets = maps_field(spec, "spec.to")
+    referents = maps_field(spec, "spec.to")
     return Grant(
         parse.identity(body)[0],
         frozenset(text(it.get("namespace")) for it in origins if kind_of(it) == HTTP_ROUTE),
         frozenset(
-            text(it.get("name")) or None for it in targets if kind_of(it, group="") == SERVICE
+            text(it.get("name")) or None for it in referents if kind_of(it, group="") == SERVICE
         ),
     )
 

@@ -38,9 +38,9 @@ class TlsPolicies:
         except MalformedError:
             self._policies[namespace_of(body), None].append((title, ""))
             raise
-        for target in named:
-            if target.kind == SERVICE:
-                self._policies[target.namespace, target.name].append((title, target.section))
+        for referent in named:
+            if referent.kind == SERVICE:
+                self._policies[referent.namespace, referent.name].append((title, referent.section))
 
     def _of(self, backend: ServiceBackend) -> Iterator[str]:
         ports = self._ports.get((backend.namespace, backend.service), ())

@@ -12,7 +12,7 @@ from pic.settings.kinds import POLICY_LOGINS
 from pic.snapshot.loose import part, word
 from pic.snapshot.strict import list_field, map_field, maps_field
 
-_TARGETING = ("targetRef", "targetRefs", "targetSelectors")
+_REFERENT_FIELDS = ("targetRef", "targetRefs", "targetSelectors")
 _ADDRESS_HEADERS = ("forwarded", "-ip", "address", "country", "internal")
 
 
@@ -43,7 +43,7 @@ def client_traffic(spec: Raw, title: str) -> Iterator[Filter]:
 
 def unknown_fields(spec: Raw, title: str, *known: str) -> Iterator[Filter]:
     """Yield one filter for all other fields, such as `lua` of an EnvoyExtensionPolicy."""
-    others = [key[:80] for key in spec if spec[key] and key not in (*_TARGETING, *known)]
+    others = [key[:80] for key in spec if spec[key] and key not in (*_REFERENT_FIELDS, *known)]
     if others:
         yield Filter(FilterKind.UNKNOWN, title, f"has {', '.join(others)}")
 

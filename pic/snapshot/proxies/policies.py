@@ -31,7 +31,7 @@ _POD_LABELS = (parse.GATEWAY_LABEL, "istio.io/gateway-name")
 
 
 @dataclass(frozen=True, slots=True)
-class PolicyTarget:
+class PolicyReferent:
     """What a policy names: one object, or those with some labels.
 
     Attributes:
@@ -47,7 +47,7 @@ class PolicyTarget:
     selector: tuple[Requirement, ...] = ()
 
 
-def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyTarget]:
+def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyReferent]:
     """Return what a policy names.
 
     Raises:
@@ -62,13 +62,15 @@ def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyTarg
         places = {namespace}
         if word(terms, "namespaces", "from") in ("All", "Selector"):
             places.update(_granting(grants, kind, namespace))
-        found += (PolicyTarget(word(terms, "kind"), it, selector=selector(terms)) for it in places)
+        found += (
+            PolicyReferent(word(terms, "kind"), it, selector=selector(terms)) for it in places
+        )
     if kind == kinds.ISTIO_POLICY and not found:
         pods = selector(map_field(spec, "spec.selector"))
         # The label `istio` marks pods that were deployed by hand, and may serve any Gateway.
         pods = tuple(it for it in pods if it.key != "istio")
         found.append(
-            PolicyTarget(_POD, "" if namespace == _ISTIO_ROOT else namespace, selector=pods)
+            PolicyReferent(_POD, "" if namespace == _ISTIO_ROOT else namespace, selector=pods)
         )
     if any(not it.kind or it.name == "" for it in found):
         raise MalformedError("a target lacks its kind or its name")
@@ -85,12 +87,12 @@ def title_of(kind: str, body: Raw) -> str:
     return f"{kind} {namespace_of(body)}/{name_of(body)}"
 
 
-def _named(reference: Raw, policy_kind: str, namespace: str) -> PolicyTarget:
+def _named(reference: Raw, policy_kind: str, namespace: str) -> PolicyReferent:
     kind = word(reference, "kind")
     reaches_classes = policy_kind == kinds.PATCH_POLICY or namespace == _ISTIO_ROOT
     if kind == kinds.GATEWAY_CLASS and reaches_classes:
         namespace = ""
-    return PolicyTarget(
+    return PolicyReferent(
         kind, namespace, word(reference, "name"), text(reference.get("sectionName"))
     )
 
@@ -118,7 +120,7 @@ class Policies:
 
     def __init__(self, reader: ObjectReader) -> None:
         self._grants = list(reader.objects.get(kinds.GRANT, ()))
-        self._attached: dict[tuple[str, str, str | None], list[tuple[PolicyTarget, Filter]]]
+        self._attached: dict[tuple[str, str, str | None], list[tuple[PolicyReferent, Filter]]]
         self._attached = defaultdict(list)
         for kind in _READERS:
             reader.read(kind, partial(self._add, kind))
@@ -128,7 +130,7 @@ class Policies:
         body = projected(kind, body)
         title = title_of(kind, body)
         every_kind = (kinds.GATEWAY, kinds.LISTENER_SET, kinds.HTTP_ROUTE)
-        named = [PolicyTarget(it, namespace_of(body)) for it in every_kind]
+        named = [PolicyReferent(it, namespace_of(body)) for it in every_kind]
         try:
             named = targets(kind, body, self._grants)
             found = list(_READERS[kind](map_field(body, "spec"), title))
@@ -143,23 +145,25 @@ class Policies:
         self._attach(found, named, body)
         parse.identity(body)
 
-    def _attach(self, filters: Sequence[Filter], named: Sequence[PolicyTarget], body: Raw) -> None:
+    def _attach(
+        self, filters: Sequence[Filter], named: Sequence[PolicyReferent], body: Raw
+    ) -> None:
         # Another target does not change what the policy does, so it must not end an approval.
         spec = {key: it for key, it in part(body, "spec").items() if not key.startswith("target")}
         if spec.get("extAuth"):
             spec["extAuth"] = True  # Stored approvals hash only that it is set.
         content = hashed(spec)
-        for target in named:
-            self._attached[target.kind, target.namespace, target.name] += (
-                (target, replace(it, content=content, section=target.section)) for it in filters
+        for referent in named:
+            self._attached[referent.kind, referent.namespace, referent.name] += (
+                (referent, replace(it, content=content, section=referent.section)) for it in filters
             )
 
     def _of(self, kind: str, namespace: str, name: str, labels: Mapping[str, str]) -> list[Filter]:
         return [
             found
             for key in (name, None)
-            for target, found in self._attached.get((kind, namespace, key), ())
-            if all(term.holds(labels) for term in target.selector)
+            for referent, found in self._attached.get((kind, namespace, key), ())
+            if all(term.holds(labels) for term in referent.selector)
         ]
 
     def of(self, head: Ingress) -> list[Filter]:

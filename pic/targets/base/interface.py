@@ -46,12 +46,12 @@ class ReadTimeouts:
     Attributes:
         lock: Until other runs on this host have finished with the same target.
         connect: Until a connection is open.
-        answer: Until one request is answered.
+        response: Until one request is answered.
     """
 
     lock: float
     connect: float
-    answer: float
+    response: float
 
 
 @dataclass(frozen=True, slots=True)

@@ -56,19 +56,19 @@ class OperatorRules(HostRules):
                 for organization in snapshot.organizations
             }
         )
-        self._answers: dict[tuple[str, str], ResolvedTunnel | Problem] = {}
+        self._results: dict[tuple[str, str], ResolvedTunnel | Problem] = {}
         self._kept: dict[tuple[str, str, str | None], ResolvedTunnel | Problem] = {}
 
     def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
         """Find a PangolinTunnel, or say why it cannot be used."""
         key = (namespace, reference)
-        if key not in self._answers:
-            answer = _answer(partial(self._find, reference, namespace))
-            if isinstance(answer, Problem):
+        if key not in self._results:
+            result = _answer(partial(self._find, reference, namespace))
+            if isinstance(result, Problem):
                 hint = operators.or_the_api(self._settings.pangolin_org)
-                answer = replace(answer, message=answer.message + hint)
-            self._answers[key] = answer
-        return self._answers[key]
+                result = replace(result, message=result.message + hint)
+            self._results[key] = result
+        return self._results[key]
 
     @property
     def live_keep(self) -> bool:
@@ -97,11 +97,13 @@ class OperatorRules(HostRules):
         """Return that the status of the organisation has no verified domain for a host."""
         if not placement.unverified:
             return None
-        fate = f"pic uses base domain {placement.domain}"
+        outcome = f"pic uses base domain {placement.domain}"
         # The status of a domain can change back. Until then a live host keeps its base domain.
         if placement.is_live:
-            fate = "the host stays unchanged until a domain is verified"
-        message = f"no verified domain of the tunnel's organisation covers {placement.host}: {fate}"
+            outcome = "the host stays unchanged until a domain is verified"
+        message = (
+            f"no verified domain of the tunnel's organisation covers {placement.host}: {outcome}"
+        )
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, placement.host)
 
     def _keep(self, ref: TunnelRef, namespace: str) -> ResolvedTunnel:

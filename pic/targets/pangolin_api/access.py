@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from pic.model.access import LOCKS, Access, AccessRule, header_lines
+from pic.model.access import CREDENTIALS, Access, AccessRule, header_lines
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
 from pic.targets.pangolin_api.client import model
@@ -30,7 +30,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
     fields = live.fields
     unread: dict[str, Any] = dict.fromkeys(_unread(live))
     asked = replace(asked, **unread)
-    answered = header_lines(fields.get(RESPONSE_HEADERS))
+    response_headers = header_lines(fields.get(RESPONSE_HEADERS))
     # Pangolin keeps the addresses while the whitelist is off.
     emails = live.emails if live.flag(model.WHITELIST) else ()
     return Access(
@@ -44,7 +44,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         rules=None if asked.rules is None else tuple(rule.planned for rule in live.rules_in_force),
         pass_through=asked.pass_through.found_in(fields),
         headers=None if asked.headers is None else header_lines(fields.get("headers")),
-        response_headers=None if asked.response_headers is None else answered,
+        response_headers=None if asked.response_headers is None else response_headers,
         private=live.id.private or None,
     )
 
@@ -79,9 +79,9 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
         checked=any(target.health and target.health.enabled for target in wanted.targets) or None,
         headers=wanted.headers,
         response_headers=wanted.response_headers,
-        password=wanted.locks.get("password"),
-        pincode=wanted.locks.get("pincode"),
-        basic_auth=wanted.locks.get("basic_auth"),
+        password=wanted.credentials.get("password"),
+        pincode=wanted.credentials.get("pincode"),
+        basic_auth=wanted.credentials.get("basic_auth"),
         private=wanted.private or None,
     )
 
@@ -89,7 +89,7 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
 class Fields(Parts):
     """The fields of a wanted resource that say who passes, and how requests go on."""
 
-    locks: Mapping[str, str]
+    credentials: Mapping[str, str]
     private: bool
 
 
@@ -115,7 +115,11 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
         "pass_through": access.pass_through,
         "headers": access.headers,
         "response_headers": access.response_headers,
-        "locks": {lock: it for lock in LOCKS if (it := getattr(access, lock)) is not None},
+        "credentials": {
+            credential: it
+            for credential in CREDENTIALS
+            if (it := getattr(access, credential)) is not None
+        },
         "private": bool(access.private),
     }
 

@@ -24,7 +24,7 @@ from pic.model.ports import Port
 from pic.model.published import Published
 from pic.model.resource_id import NO_ID
 from pic.model.secrets import Stamp
-from pic.planning.sources.locks import Secrets
+from pic.planning.sources.credentials import Secrets
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
@@ -34,7 +34,7 @@ from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.host import renamed
 from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_LOCKS, UNREAD
+from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
 
 DELETE_TIMEOUT = "5m"
 _NO_DOMAIN = "none"
@@ -108,10 +108,10 @@ class _Rows:
 
 def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
     """Say whether the Secret of some lock is unread, unusable, or not in the planned version."""
-    for lock, text in resource.spec.access.locks.items():
+    for credential, text in resource.spec.access.credentials.items():
         stamp = Stamp.of(text)
         secret = secrets.get((stamp.namespace, stamp.name))
-        if secret is None or secret.problem or lock in secret.flaws:
+        if secret is None or secret.problem or credential in secret.flaws:
             return True
         if (secret.uid, secret.version) != (stamp.uid, stamp.version):
             return True
@@ -140,7 +140,7 @@ def _declaration(
     if routing.why:
         properties[UNREAD] = routing.why
     if live and _lacks_secret(resource, secrets):
-        properties[KEEPS_LOCKS] = True
+        properties[KEEPS_CREDENTIALS] = True
     if resource.host in blocked and not wanted.block:
         properties[ENDS_BLOCK] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.

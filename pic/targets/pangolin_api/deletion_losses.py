@@ -48,8 +48,8 @@ def _list_losses(live: LiveResource, own: Access, request: PlanRequest) -> tuple
 def _list_settings(detail: Detail, own: Access) -> list[str]:
     """Return the settings from the dashboard that change how requests reach the backends."""
     left_out = {*_NAMED_ELSEWHERE, *own.pass_through.by_field()}
-    settings = [words for field, words in detail.forwarding.items() if field not in left_out]
+    settings = [label for field, label in detail.forwarding.items() if field not in left_out]
     if not own.checked:
-        checked = (target for target in detail.targets if target.health)
-        settings += [f"the health check of {target.ip}:{target.port}" for target in checked]
+        checked = (backend for backend in detail.targets if backend.health)
+        settings += [f"the health check of {backend.ip}:{backend.port}" for backend in checked]
     return settings

@@ -179,7 +179,7 @@ def _key_permissions(reader: Reader, ours: Sequence[PublicResource]) -> Iterator
     A write is tried without content, which Pangolin refuses after it has checked the key. Most
     requests need a resource, so they are tried only if this stack has one in `ours`.
     """
-    tries = {"createResource": ("PUT", f"{reader.org_path}/{reader.dialect.resource_word}")}
+    tries = {"createResource": ("PUT", f"{reader.org_path}/{reader.dialect.resource_segment}")}
     if ours:
         path = reader.path(ours[0].id)
         tries |= {

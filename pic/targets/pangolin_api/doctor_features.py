@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PangolinError
 from pic.core.http import Timeouts
 from pic.core.json_values import Raw
-from pic.model.access import LOCKS as LOCK_WORDS
+from pic.model.access import CREDENTIALS as CREDENTIAL_LABELS
 from pic.model.ports import Port
 from pic.model.published import PublicResource
 from pic.report.findings import USAGE, Finding, failed, passed, skipped, warned
@@ -23,15 +23,15 @@ from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pangolin_api import needs
-from pic.targets.pangolin_api.client import answers, locks, private, self_test
+from pic.targets.pangolin_api.client import credentials, private, responses, self_test
 from pic.targets.pangolin_api.client.errors import NoRouteError
 from pic.targets.pangolin_api.client.reading import Reader
 
-LOCKS = "pangolin locks"
+CREDENTIALS = "pangolin locks"
 PRIVATE = "pangolin private"
 PORTS = "pangolin ports"
 # An absent value might count as none, which removes a lock.
-_INVALID_LOCK_BODY = {"password": 0, "pincode": 0}
+_INVALID_CREDENTIAL_BODY = {"password": 0, "pincode": 0}
 # The feature of the self-test for each of these parts of `Access`.
 _LISTS = {
     "roles": self_test.ROLES,
@@ -57,8 +57,8 @@ def examine(
 ) -> Iterator[Finding]:
     """Yield a finding for each feature that the objects of a cluster use."""
     used = needs.of(raw)
-    if used.locks and settings.read_secrets:
-        yield from _locks(reader, [locks.ROUTES[it] for it in sorted(used.locks)], ours)
+    if used.credentials and settings.read_secrets:
+        yield from _locks(reader, [credentials.ROUTES[it] for it in sorted(used.credentials)], ours)
     if used.private:
         yield _private(reader)
     else:
@@ -74,7 +74,7 @@ def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
     features = {_LISTS[it] for it in parts if it in _LISTS}
     features |= {self_test.PORTS[protocol] for protocol, _ in _asked_ports(raw, settings)}
     if settings.read_secrets:
-        features |= {LOCK_WORDS[it] for it in used.locks}
+        features |= {CREDENTIAL_LABELS[it] for it in used.credentials}
     if used.response_headers:
         features.add(self_test.RESPONSE_HEADERS)
     if used.private:
@@ -102,27 +102,29 @@ def forbidden(
 
 def permissions(*actions: str) -> str:
     """Return actions of a key by the names that the dashboard of Pangolin gives them."""
-    *first, last = (f'"{answers.label(it)}"' for it in actions)
+    *first, last = (f'"{responses.label(it)}"' for it in actions)
     return f"the permissions {', '.join(first)} and {last}" if first else f"the permission {last}"
 
 
 def _locks(
-    reader: Reader, routes: Sequence[locks.LockEndpoint], ours: Sequence[PublicResource]
+    reader: Reader, routes: Sequence[credentials.CredentialEndpoint], ours: Sequence[PublicResource]
 ) -> Iterator[Finding]:
     """Yield whether the key may set each lock in `routes`, tried on a host of this stack."""
     actions = permissions(*(route.action for route in routes))
     row = next((it for it in ours if it.http), None)
     if row is None:
-        yield skipped(LOCKS, f"pic needs a deployed host to check whether the key has {actions}")
+        yield skipped(
+            CREDENTIALS, f"pic needs a deployed host to check whether the key has {actions}"
+        )
         return
     problems = []
     for route in routes:
         request = ("POST", f"{reader.path(row.id)}{route.path}")
-        if why := forbidden(reader, route.action, request, _INVALID_LOCK_BODY):
+        if why := forbidden(reader, route.action, request, _INVALID_CREDENTIAL_BODY):
             problems.append(why)
-    yield from (failed(LOCKS, problem, exit_code=USAGE) for problem in problems)
+    yield from (failed(CREDENTIALS, problem, exit_code=USAGE) for problem in problems)
     if not problems:
-        yield passed(LOCKS, f"the key has {actions}")
+        yield passed(CREDENTIALS, f"the key has {actions}")
 
 
 def _private(reader: Reader) -> Finding:
@@ -150,7 +152,7 @@ def _private_names(reader: Reader) -> Iterator[Finding]:
         if not self_test.lacks_action(error):
             yield skipped(PRIVATE, f"{blind}. {error}")
             return
-        advice = f'tick "{answers.label(private.LIST)}" for the key in the dashboard of Pangolin'
+        advice = f'tick "{responses.label(private.LIST)}" for the key in the dashboard of Pangolin'
         yield warned(PRIVATE, f"{blind}, because the key lacks {permissions(private.LIST)}", advice)
 
 

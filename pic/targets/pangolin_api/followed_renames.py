@@ -60,7 +60,7 @@ def _find_owners(live: LiveResource, memory: Memory) -> Collection[str]:
     entry = memory.register.hosts.get(live.host)
     if entry and entry.owners:
         return entry.owners
-    backends = services_at(target.ip for target in live.spec.targets)
+    backends = services_at(backend.ip for backend in live.spec.targets)
     return {backend.namespace for backend in backends}
 
 

@@ -28,15 +28,15 @@ def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
 
     An example is `{"ssl": "HTTPS switched off"}`. `fields` is the resource as Pangolin answers.
     """
-    words = {}
+    phrases = {}
     for option in OPTIONS:
         if option.type is BOOLEAN and _is_on(fields, option.field):
-            words[option.field] = option.title
+            phrases[option.field] = option.title
     balancing = text(fields.get("loadBalancingStrategy"))
     if balancing not in ("", "wrr"):
-        words["loadBalancingStrategy"] = f"load balancing by {balancing}"
-    words.update(_of_port(fields) if is_port else _of_host(fields))
-    return words
+        phrases["loadBalancingStrategy"] = f"load balancing by {balancing}"
+    phrases.update(_of_port(fields) if is_port else _of_host(fields))
+    return phrases
 
 
 def _is_on(fields: Raw, name: str) -> bool:
@@ -64,16 +64,16 @@ def _of_host(fields: Raw) -> Iterator[tuple[str, str]]:
         "responseHeaders": ("response headers", _header_names(fields.get("responseHeaders"))),
         "postAuthPath": ("the path after a login", text(fields.get("postAuthPath"))),
     }
-    words = {
+    phrases = {
         name: f"{title} ({value})" if value else ""
         for name, (title, value) in titles_and_values.items()
     }
     # The value of this option is the id of an identity provider, which the phrase leaves out.
     redirects = bool(fields.get("skipToIdpId"))
-    words["skipToIdpId"] = "the redirect to an identity provider" if redirects else ""
+    phrases["skipToIdpId"] = "the redirect to an identity provider" if redirects else ""
     if fields.get("ssl") is False:
         yield "ssl", "HTTPS switched off"
-    yield from ((name, phrase) for name, phrase in words.items() if phrase)
+    yield from ((name, phrase) for name, phrase in phrases.items() if phrase)
     if _is_on(fields, "maintenanceModeEnabled"):
         yield "maintenanceModeEnabled", "the maintenance page"
     if _is_on(fields, "matchBaseDomain"):
@@ -114,23 +114,23 @@ def fates(
     left_out = set(asked.pass_through.by_field())
     left_out.update(field for field, lines in headers.items() if lines is not None)
     placed = sites.placed(published, resource, number) or ()
-    planned = {_target_identity(site, target): target for site, target in placed}
+    planned = {_target_identity(site, backend): backend for site, backend in placed}
     is_checked = any(it.health and it.health.enabled for it in resource.spec.targets)
     if not is_checked:
         left_out.add(CHECK_REQUEST)
     keeps_checks = all(
-        _keeps_check(target, planned.get(_target_identity(site, target)))
-        for site, target in sites.in_force(detail.targets)
+        _keeps_check(backend, planned.get(_target_identity(site, backend)))
+        for site, backend in sites.in_force(detail.targets)
     )
     # Each item has the words for a setting, and whether the setting stays.
     settings = [
-        (words, field != CHECK_REQUEST or keeps_checks)
-        for field, words in detail.forwarding.items()
+        (phrase, field != CHECK_REQUEST or keeps_checks)
+        for field, phrase in detail.forwarding.items()
         if field not in left_out
     ]
-    for site, target in sites.in_force(detail.targets):
+    for site, backend in sites.in_force(detail.targets):
         settings += _fates_of_check(
-            target, planned.get(_target_identity(site, target)), is_checked=is_checked
+            backend, planned.get(_target_identity(site, backend)), is_checked=is_checked
         )
     disabled = (it for it in detail.targets if not it.enabled)
     wanted = {(it.ip, it.port) for it in resource.spec.targets}
@@ -143,8 +143,8 @@ def fates(
         deleted = (it for it in detail.disabled_rules if it not in asked.rules)
         settings += [(f"the disabled rule {it}", False) for it in deleted]
     distinct = dict.fromkeys(settings)
-    kept = [words for words, stays in distinct if stays]
-    lost = [words for words, stays in distinct if not stays]
+    kept = [phrase for phrase, stays in distinct if stays]
+    lost = [phrase for phrase, stays in distinct if not stays]
     return kept, lost
 
 
@@ -165,10 +165,10 @@ def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[R
             yield resource
 
 
-def _target_identity(site: int, target: Backend) -> tuple[int, Backend]:
+def _target_identity(site: int, backend: Backend) -> tuple[int, Backend]:
     """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
-    address = Backend(target.ip, target.port, target.method or "http")
-    return site, replace(address, path=target.path, match=target.match)
+    address = Backend(backend.ip, backend.port, backend.method or "http")
+    return site, replace(address, path=backend.path, match=backend.match)
 
 
 def _keeps_check(live: Backend, planned: Backend | None) -> bool:

@@ -56,8 +56,8 @@ class ApiHostReader:
         if self._members is None and any(it.level is DetailLevel.WHOLE for it in questions):
             self._members = reading.members(self._reader)
         with ThreadPoolExecutor(IN_FLIGHT) as pool:
-            answers = list(pool.map(partial(self._answer, now=now), questions))
-        return {it.question.row.id: it for it in answers if it}
+            results = list(pool.map(partial(self._answer, now=now), questions))
+        return {it.question.row.id: it for it in results if it}
 
     def _answer(self, question: Question, now: str) -> HostReading | None:
         """Read one resource; None if it does not exist any more.
@@ -140,17 +140,17 @@ def answered(
     Raises:
         PangolinError: Pangolin does not answer.
     """
-    answers = {}
+    readings = {}
     for question in questions:
         earlier = recent.get(question.row.id)
         if earlier and earlier.answers(question):
-            answers[question.row.id] = _narrowed(earlier, question)
-    answers |= reader.read([it for it in questions if it.row.id not in answers], now)
-    gone = {it.row.id for it in questions} - answers.keys()
+            readings[question.row.id] = _narrowed(earlier, question)
+    readings |= reader.read([it for it in questions if it.row.id not in readings], now)
+    gone = {it.row.id for it in questions} - readings.keys()
     return replace(
         published,
         resources=tuple(row for row in published.resources if row.id not in gone),
-        readings={**published.readings, **answers},
+        readings={**published.readings, **readings},
     )
 
 
@@ -178,25 +178,25 @@ def _detail(live: model.Live, asked: Access) -> Detail:
     """Return the settings of a resource as planning needs them. `asked` is its access, as read."""
     fields = live.fields
     in_force = live.rules_in_force
-    words = forwarding.of(fields, is_port=bool(live.port))
+    phrases = forwarding.of(fields, is_port=bool(live.port))
     if any(targets.has_own_request(it.fields) for it in live.targets):
-        words[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"
+        phrases[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"
     vital_checks = {}
-    for target in live.targets:
-        if parts := targets.vital_parts(target.fields):
-            backend = targets.backend_of(target.fields)
+    for live_backend in live.targets:
+        if parts := targets.vital_parts(live_backend.fields):
+            backend = targets.backend_of(live_backend.fields)
             vital_checks[backend.ip, backend.port, backend.path] = parts
     return Detail(
         enabled=live.flag(model.ENABLED) is not False,
         sso=live.flag(model.SSO),
         domain_id=text(fields.get("domainId")),
-        targets=tuple(targets.backend_of(target.fields) for target in live.targets),
+        targets=tuple(targets.backend_of(live_backend.fields) for live_backend in live.targets),
         access=asked,
         policy=live.policy or 0,
         hides_users=live.hides_users is not None,
         role_ids=live.roles,
         user_ids=live.users,
-        forwarding=words,
+        forwarding=phrases,
         vital_checks=vital_checks,
         disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
         headers=forwarding.headers_of(fields),

@@ -40,6 +40,6 @@ def after(
         url=settings.pangolin_url,
         org=settings.pangolin_org,
         stack_id=settings.stack_id,
-        resource_word=published.resource_word,
+        resource_segment=published.resource_segment,
         read=last_deep_read,
     )

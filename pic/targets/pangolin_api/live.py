@@ -183,7 +183,7 @@ def of_row(
         offered=offered,
         headers=detail.headers if detail else NO_HEADERS,
         read_failure=reading.failure if reading else "",
-        lock_ids=row.lock_ids,
+        credential_ids=row.credential_ids,
         suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
         read_at=read_at,
         remembered_at=published.deep_read,

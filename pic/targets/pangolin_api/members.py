@@ -13,7 +13,7 @@ from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published
 from pic.planning.sources.access_values import ADMIN
-from pic.targets.pangolin_api.client.answers import label
+from pic.targets.pangolin_api.client.responses import label
 
 _BY_ID = "#"
 _MOST_NAMES = 10

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core.json_values import Raw, text
-from pic.model.access import LOCKS, NAMES
+from pic.model.access import CREDENTIALS, NAMES
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
@@ -46,7 +46,7 @@ class Needs:
         private: The private resources.
         response_headers: Whether Pangolin can set them.
         names: The private resources if the key may list them, since a new host may meet one.
-        locks: The names in `access.LOCKS` that are in use.
+        credentials: The names in `access.LOCKS` that are in use.
         providers: The identity providers, since one is named.
         rule_kinds: Which kinds of rule Pangolin has, since one is named that some versions lack.
     """
@@ -54,7 +54,7 @@ class Needs:
     members: bool = False
     private: bool = False
     response_headers: bool = False
-    locks: frozenset[str] = frozenset()
+    credentials: frozenset[str] = frozenset()
     names: bool = False
     providers: bool = False
     rule_kinds: bool = False
@@ -91,7 +91,7 @@ def of(raw: RawSnapshot) -> Needs:
         members="roles" in used or "users" in used or is_damaged,
         private="private" in used or may_be_private,
         response_headers=any(it.get("responseHeaderModifier") for it in _route_filters(raw)),
-        locks=used.intersection(LOCKS),
+        credentials=used.intersection(CREDENTIALS),
         # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
         # wait if the key may not list the private resources.
         names=is_damaged,

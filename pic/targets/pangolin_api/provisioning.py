@@ -19,7 +19,7 @@ from pic.core.remedies import RenameSite, UseSite
 from pic.model.plan import listed_sites
 from pic.model.published import Site
 from pic.settings.parse import Settings
-from pic.targets.pangolin_api.client import answers, client
+from pic.targets.pangolin_api.client import client, responses
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -70,7 +70,7 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
         response = http.send(http.pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
-    except http.NoAnswerError as error:
+    except http.NoResponseError as error:
         problem = f"does not answer ({error.root})"
         is_down = not isinstance(error.root, ssl.SSLCertVerificationError)
     else:
@@ -175,7 +175,7 @@ def _refuse_other_site(
         problem = (
             f"was made for site number {number}, which is now {bound.nice_id}. If Pangolin was"
             " restored from a backup, that may be another site, and pic can tell once the key has"
-            f' "{answers.label(_GET_SITE)}". If the site was renamed, rename it back or'
+            f' "{responses.label(_GET_SITE)}". If the site was renamed, rename it back or'
         )
     else:
         problem = f"belongs to a deleted site, and not to today's site {name}, so"
@@ -201,15 +201,15 @@ def _create(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
         "newtId": credentials.id,
         "secret": credentials.secret,
     }
-    answer = reader.connection.send("PUT", path, body)
-    if answer.status == 400 and _UNKNOWN_NICE_ID in answers.message_of(answer):
+    response = reader.connection.send("PUT", path, body)
+    if response.status == 400 and _UNKNOWN_NICE_ID in responses.message_of(response):
         raise invalid(
             "this Pangolin is too old for pic to create a site, so update it to 1.18 or later, or"
             f" create the site in the dashboard and {wording.step(UseSite())}"
         )
     # Another pod, or a request of a killed one, may have created it with the same credentials.
     with suppress(ConflictError):
-        answers.data(answers.masked(answer, credentials.secret), f"PUT {path}", "createSite")
+        responses.data(responses.masked(response, credentials.secret), f"PUT {path}", "createSite")
     if site := _named(reader.sites(), name):
         return site
     raise PangolinError(f"Pangolin does not list the new site {name}, so see the log of Pangolin")

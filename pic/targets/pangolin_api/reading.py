@@ -1,6 +1,6 @@
 """Reads what an organisation of Pangolin has, as far as its lists show it.
 
-`resource_word` is what this Pangolin calls a resource in the paths of its API: `resource` or
+`resource_segment` is what this Pangolin calls a resource in the paths of its API: `resource` or
 `public-resource`. If it is empty, pic looks it up in Pangolin's description of the API.
 """
 
@@ -32,7 +32,7 @@ def connect(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None,
-    resource_word: str = "",
+    resource_segment: str = "",
 ) -> Reader:
     """Return a reader of the organisation of a stack. The arguments are those of `read`.
 
@@ -43,8 +43,8 @@ def connect(
     waits = None
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.
-        waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
-    remembered_dialect = Dialect(resource_word) if resource_word else None
+        waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.response, retries=1)
+    remembered_dialect = Dialect(resource_segment) if resource_segment else None
     return client.connect(server, environment, waits, remembered_dialect).reader
 
 
@@ -52,7 +52,7 @@ def read(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None = None,
-    resource_word: str = "",
+    resource_segment: str = "",
     *,
     needs: Needs = NOTHING,
 ) -> Published:
@@ -64,7 +64,7 @@ def read(
         settings: Say where Pangolin is.
         environment: Holds the key.
         timeouts: How long to wait. None waits as long as a deployment may.
-        resource_word: What this Pangolin calls a resource, if pic remembers it. That saves a
+        resource_segment: What this Pangolin calls a resource, if pic remembers it. That saves a
             request.
         needs: What else to read, by two requests for the members, up to three for the identity
             providers, and one for each other need.
@@ -72,7 +72,7 @@ def read(
     Raises:
         PangolinError: It cannot be read completely.
     """
-    reader, rows = _resources(settings, environment, timeouts, resource_word)
+    reader, rows = _resources(settings, environment, timeouts, resource_segment)
     sites = reader.sites()
     domains = reader.domains()
     refuse_nothing(settings, rows or sites or domains)
@@ -82,7 +82,7 @@ def read(
         sites=sites,
         domains=domains,
         resources=tuple(row for row in rows if row.host),
-        resource_word=reader.dialect.resource_word,
+        resource_segment=reader.dialect.resource_segment,
     )
     return with_needs(reader, published, needs)
 
@@ -104,7 +104,7 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
             published = replace(published, providers={}, providers_unread=str(error))
     if needs.response_headers or needs.rule_kinds:
         # The dialect says what this Pangolin can do. One that pic remembers has only
-        # `resource_word`, and no fields in `update`, so pic then reads the description of the API.
+        # `resource_segment`, and no fields in `update`, so pic then reads the description of the API.
         described = reader.dialect if reader.dialect.update else dialect(reader.connection)
         missing = frozenset(
             kind.name
@@ -144,13 +144,13 @@ def _resources(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None,
-    resource_word: str,
+    resource_segment: str,
 ) -> tuple[Reader, Sequence[PublicResource]]:
-    """Return a new reader and the public resources. A remembered `resource_word` is tried first."""
-    if resource_word:
+    """Return a new reader and the public resources. A remembered `resource_segment` is tried first."""
+    if resource_segment:
         # An update of Pangolin may have changed the word.
         with contextlib.suppress(NoRouteError):
-            reader = connect(settings, environment, timeouts, resource_word)
+            reader = connect(settings, environment, timeouts, resource_segment)
             return reader, reader.resources()
     reader = connect(settings, environment, timeouts)
     return reader, reader.resources()
@@ -169,7 +169,7 @@ def listed(
     Raises:
         PangolinError: They cannot be read completely.
     """
-    reader = connect(settings, environment, None, before.resource_word)
+    reader = connect(settings, environment, None, before.resource_segment)
     more = _private(reader) if any(row.private for row in before.resources) else ()
     return (*reader.resources(), *more)
 

@@ -119,10 +119,10 @@ class ApiRules(HostRules):
         if not placement.unverified and placement.domain in org.verified:
             return None
         verified = ", ".join(org.verified) or "none"
-        fate = "the host stays as it is" if placement.is_live else "the host is not published"
+        outcome = "the host stays as it is" if placement.is_live else "the host is not published"
         message = (
             f"no verified base domain of organisation {org.name} covers {host}"
-            f" (verified: {verified}), so {fate}. Correct the host, or add or verify its base"
+            f" (verified: {verified}), so {outcome}. Correct the host, or add or verify its base"
             " domain under Domains in Pangolin's dashboard"
         )
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)

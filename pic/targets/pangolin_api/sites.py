@@ -11,7 +11,7 @@ from dataclasses import replace
 from pic.model import serialise
 from pic.model.backends import CHECK_UNKNOWN, Backend
 from pic.model.plan import Resource, TunnelRef
-from pic.model.published import BY_ID, PublicTarget, Published
+from pic.model.published import BY_ID, PublicBackend, Published
 from pic.model.resource_id import ResourceId
 
 
@@ -52,29 +52,29 @@ def placed(
     existing = [it for it in ids if it is not None]
     if existing != ids:
         return None
-    return [(site, target) for site in existing for target in spec.targets]
+    return [(site, backend) for site in existing for backend in spec.targets]
 
 
 def folded(
-    published: Published, targets: Iterable[tuple[int, Backend]]
+    published: Published, backends: Iterable[tuple[int, Backend]]
 ) -> tuple[TunnelRef | None, tuple[Backend, ...]]:
     """Return the sites of some targets, and each backend once: the reverse of `placed`.
 
     If the sites differ in their backends, there is no tunnel, and all targets are returned.
     """
     by_site: dict[int, list[Backend]] = defaultdict(list)
-    ordered = list(targets)
+    ordered = list(backends)
     if len(ordered) > 1:
         ordered.sort(key=lambda it: serialise.order(it[1]))
-    for site, target in ordered:
-        by_site[site].append(target)
+    for site, backend in ordered:
+        by_site[site].append(backend)
     if len(by_site) == 1:
         [only_site] = by_site
         return TunnelRef(site_name(published, only_site)), tuple(by_site[only_site])
     # A check that pic did not set is no difference, also where only one site has it.
-    backends = {tuple(replace(it, health=None) for it in own) for own in by_site.values()}
-    if len(backends) != 1:
-        return None, tuple(target for _, target in ordered)
+    distinct_lists = {tuple(replace(it, health=None) for it in own) for own in by_site.values()}
+    if len(distinct_lists) != 1:
+        return None, tuple(backend for _, backend in ordered)
     tunnel = TunnelRef.of_sites(site_name(published, site) for site in by_site)
     merged = []
     # Each site has a copy of each backend, and the copies can differ only in their health check.
@@ -84,16 +84,16 @@ def folded(
     return tunnel, tuple(merged)
 
 
-def in_force(targets: Iterable[PublicTarget | Backend]) -> list[tuple[int, Backend]]:
+def in_force(backends: Iterable[PublicBackend | Backend]) -> list[tuple[int, Backend]]:
     """Return the enabled targets of a live resource, each with the id of its site."""
-    return [(it.site, _as_planned(it)) for it in targets if it.enabled]
+    return [(it.site, _as_planned(it)) for it in backends if it.enabled]
 
 
-def _as_planned(target: PublicTarget | Backend) -> Backend:
+def _as_planned(backend: PublicBackend | Backend) -> Backend:
     """Return a live target without the fields that a plan lacks, to compare it with the plan."""
-    if isinstance(target, PublicTarget):
-        return Backend(target.ip, target.port)
-    if target.path:
-        return replace(target, site=0)
+    if isinstance(backend, PublicBackend):
+        return Backend(backend.ip, backend.port)
+    if backend.path:
+        return replace(backend, site=0)
     # The backend of a whole host has a default priority, which the plan does not name.
-    return Backend(target.ip, target.port, target.method, health=target.health)
+    return Backend(backend.ip, backend.port, backend.method, health=backend.health)

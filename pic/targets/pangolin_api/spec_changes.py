@@ -58,18 +58,18 @@ def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
 
     The base domain is left out, because both specs are for the same host name.
     """
-    targets = spec.targets
+    backends = spec.targets
     access = spec.access
     if listed_only:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
-        targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
+        backends = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, backends)))
     else:
         access = replace(access, checked=None)  # each target has its own health check
     http = replace(spec.http, **_BASE_DOMAIN)
-    return replace(spec, protocol=None, http=http, targets=targets, access=access)
+    return replace(spec, protocol=None, http=http, targets=backends, access=access)
 
 
-def _null_target_fields(targets: tuple[Backend, ...]) -> Json:
+def _null_target_fields(backends: tuple[Backend, ...]) -> Json:
     """Return the keys to set to null in each target that lacks them.
 
     Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
@@ -77,9 +77,9 @@ def _null_target_fields(targets: tuple[Backend, ...]) -> Json:
     JSON of a target leaves out a check that is off.
     """
     absent: Json = {}
-    if any(target.rewrite for target in targets):
+    if any(backend.rewrite for backend in backends):
         absent.update(rewritePath=None, rewritePathType=None)
-    if any(target.health and not target.health.enabled for target in targets):
+    if any(backend.health and not backend.health.enabled for backend in backends):
         absent.update(healthCheck=None)
     return absent
 

@@ -32,7 +32,7 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
         is_made: Whether its login is meant. Pangolin creates each resource with one.
     """
     detail = published.detail(row.id)
-    tunnel, targets = sites.folded(published, sites.in_force((detail or row).targets))
+    tunnel, backends = sites.folded(published, sites.in_force((detail or row).targets))
     enabled = (detail or row).enabled
     if port := row.port:
         return Spec(
@@ -41,7 +41,7 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
             protocol=port.protocol,
             tunnel=tunnel,
             http=_NO_LOGIN,
-            targets=targets,
+            targets=backends,
         )
     read = _read_policy(published, row)
     access = _access(published, detail, entry) if detail else _remembered(row, entry, read)
@@ -56,7 +56,7 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
         protocol=_HTTP,
         tunnel=tunnel,
         http=http,
-        targets=targets,
+        targets=backends,
         access=_as_listed(access, row),
     )
 
@@ -76,7 +76,9 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
     remembered = entry.policy
     # Pangolin shows that there is a lock, and only pic knows from which Secret it was set.
     values: dict[str, Any] = {
-        lock: stamp for lock, stamp in own.locks.items() if lock in found.locks
+        credential: stamp
+        for credential, stamp in own.credentials.items()
+        if credential in found.credentials
     }
     for part in policies.LISTS:
         if part is Part.EMAILS and row.whitelist is False:
@@ -137,7 +139,9 @@ def _as_listed(access: Access, row: PublicResource) -> Access:
     """Correct what pic remembers by the locks and the visibility that a resource has."""
     if access is _NO_WHITELIST and not row.private:
         return access
-    parts: dict[str, Any] = {lock: "" for lock in access.locks if lock not in row.locks}
+    parts: dict[str, Any] = {
+        credential: "" for credential in access.credentials if credential not in row.credentials
+    }
     if row.private or access.private:
         parts["private"] = row.private
     return replace(access, **parts) if parts else access

@@ -38,14 +38,14 @@ def _spec(wanted: Wanted, published: Published | None) -> Spec:
         )
         parts = access.of_wanted(wanted, None)
         return Spec(enabled=wanted.enabled, http=http, targets=tuple(once), access=parts)
-    tunnel, targets = sites.folded(published, placed)
+    tunnel, backends = sites.folded(published, placed)
     parts = members.with_provider_name(access.of_wanted(wanted, published.members), published)
     return Spec(
         enabled=wanted.enabled,
         name=wanted.host,
         tunnel=tunnel,
         http=http,
-        targets=targets,
+        targets=backends,
         # An empty part told that deployment to remove a value. pic no longer manages that part.
         access=parts.in_force,
     )

@@ -109,13 +109,13 @@ def _error(message: str, advice: str = "") -> HostProblem:
 
 def _of_targets(row: PublicResource) -> Iterator[HostProblem]:
     """Yield a problem if a resource has no enabled backend, or if health checks fail."""
-    targets = [target for target in row.targets if target.enabled]
-    if not targets:
+    backends = [backend for backend in row.targets if backend.enabled]
+    if not backends:
         message = "it has no enabled backend in Pangolin, so it does not answer"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
-    unhealthy = sorted(f"{it.ip}:{it.port}" for it in targets if it.health == _UNHEALTHY)
+    unhealthy = sorted(f"{it.ip}:{it.port}" for it in backends if it.health == _UNHEALTHY)
     if unhealthy:
-        state = ReadyState.ERROR if len(unhealthy) == len(targets) else ReadyState.PENDING
+        state = ReadyState.ERROR if len(unhealthy) == len(backends) else ReadyState.PENDING
         message = f"Pangolin's health check fails for {', '.join(dict.fromkeys(unhealthy))}"
         advice = "Check the pods, and the path and port of the health check"
         yield HostProblem(Link.ENDPOINTS, state, message, advice=advice)
@@ -124,11 +124,11 @@ def _of_targets(row: PublicResource) -> Iterator[HostProblem]:
 def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
     """Return the state of each site of a resource, by its niceId."""
     offline = {it.id for it in published.sites if not it.online}
-    targets = [target for target in row.targets if target.enabled]
-    states = {it.site: rules.OFFLINE if it.site in offline else _ONLINE for it in targets}
-    for target in targets:
-        if target.health == _UNHEALTHY and states[target.site] == _ONLINE:
-            states[target.site] = _UNHEALTHY
+    backends = [backend for backend in row.targets if backend.enabled]
+    states = {it.site: rules.OFFLINE if it.site in offline else _ONLINE for it in backends}
+    for backend in backends:
+        if backend.health == _UNHEALTHY and states[backend.site] == _ONLINE:
+            states[backend.site] = _UNHEALTHY
     return {site_name(published, site): states[site] for site in sorted(states)}
 
 

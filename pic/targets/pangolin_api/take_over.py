@@ -15,7 +15,7 @@ from pic.core.text import enumerated
 from pic.model import names
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
-from pic.model.policy import MEMBERS, OPEN, WORDS
+from pic.model.policy import MEMBERS, OPEN, PART_LABELS
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.unmanaged import in_words
@@ -207,5 +207,5 @@ def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
     if not current.sso:
         # Roles and users matter only with `sso`.
         unknown.difference_update(MEMBERS)
-    if unread := sorted(word for part, word in WORDS.items() if part in unknown):
+    if unread := sorted(label for part, label in PART_LABELS.items() if part in unknown):
         yield f"the settings that pic has not read and no annotation sets ({', '.join(unread)})"

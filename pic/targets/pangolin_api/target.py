@@ -17,7 +17,7 @@ from pic.core.json_values import Raw
 from pic.core.remedies import Init
 from pic.model import names
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Unanswered
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot, UnresponsiveTarget
 from pic.model.published import Known, PublicResource, Published
 from pic.model.resource_id import ResourceId
 from pic.planning import detail_levels
@@ -95,21 +95,21 @@ class PangolinApi(Target):
         last_deep_read = ""
         is_deep_read_due = False
         # The API's paths say `resource` or `public-resource`. If this is empty, pic asks which.
-        resource_word = ""
+        resource_segment = ""
         if remembered is not None:
             last_deep_read = remembered.read
             is_deep_read_due = known.is_due(remembered, raw.now, interval)
             if not is_deep_read_due:
-                resource_word = remembered.resource_word
+                resource_segment = remembered.resource_segment
         try:
             # Roles, users and private resources are listed only if the cluster uses them.
             relevant_objects = needs.relevant_objects(raw, settings)
             extra_lists = needs.of(relevant_objects)
             published = reading.read(
-                settings, environment, timeouts, resource_word, needs=extra_lists
+                settings, environment, timeouts, resource_segment, needs=extra_lists
             )
         except PangolinError as error:
-            why = Unanswered(settings.pangolin_url, error)
+            why = UnresponsiveTarget(settings.pangolin_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
         published = replace(published, deep_read=last_deep_read, due=is_deep_read_due)
         return replace(raw, published=published)
@@ -134,7 +134,7 @@ class PangolinApi(Target):
             return snapshot
         try:
             reader = reading.connect(
-                settings, request.environment, request.timeouts, published.resource_word
+                settings, request.environment, request.timeouts, published.resource_segment
             )
             if missing_lists != needs.NOTHING:
                 more = reading.with_needs(reader, published, missing_lists)
@@ -144,7 +144,7 @@ class PangolinApi(Target):
                     published, questions, request.recent, hosts, snapshot.now
                 )
         except PangolinError as error:
-            why = Unanswered(settings.pangolin_url, error)
+            why = UnresponsiveTarget(settings.pangolin_url, error)
             return replace(snapshot, published=None, unread={**snapshot.unread, self.name: why})
         return replace(snapshot, published=more)
 
@@ -156,7 +156,7 @@ class PangolinApi(Target):
         timeouts: ReadTimeouts | None,
     ) -> host_reading.ApiHostReader:
         """Connect, in order to read single resources."""
-        reader = reading.connect(settings, environment, timeouts, published.resource_word)
+        reader = reading.connect(settings, environment, timeouts, published.resource_segment)
         return host_reading.ApiHostReader(reader, published.members)
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:

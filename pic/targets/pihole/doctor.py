@@ -28,7 +28,7 @@ from pic.snapshot import register
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext, failed_by
 from pic.targets.pihole import live as record_ownership
-from pic.targets.pihole.client import answers, connect, dns_local, hosts_lines, requests, v6
+from pic.targets.pihole.client import connect, dns_local, hosts_lines, requests, responses, v6
 from pic.targets.pihole.client import lines as hosts_line
 from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient
 from pic.targets.pihole.client.lock import LockTimeouts
@@ -73,11 +73,11 @@ def examine(
     timeouts = connect.SessionTimeouts(LockTimeouts(context.seconds), http, sleep)
     try:
         client = connect.new_client(settings, timeouts)
-        answer = _interface(client, settings.pihole_api)
+        reached = _interface(client, settings.pihole_api)
     except PiholeError as error:
         yield from _no_answer(error)
         return
-    yield answer
+    yield reached
     yield _tls(client, settings)
     try:
         if settings.pihole_api is PiholeApi.V6:
@@ -110,12 +110,12 @@ def _interface(client: PiholeClient, api: PiholeApi) -> Finding:
         PiholeError: It does not.
     """
     is_v6 = api is PiholeApi.V6
-    answer = client.send("GET", AUTH if is_v6 else dns_local.RECORDS_PATH)
-    if answer.status not in _STATUS_BEFORE_LOGIN or (is_v6 and "session" not in answer.data):
+    response = client.send("GET", AUTH if is_v6 else dns_local.RECORDS_PATH)
+    if response.status not in _STATUS_BEFORE_LOGIN or (is_v6 and "session" not in response.data):
         raise PiholeError(
-            f"{client.url} answers, but without the interface {api.value} (HTTP {answer.status})."
+            f"{client.url} answers, but without the interface {api.value} (HTTP {response.status})."
             f" Check {wording.setting('piholeUrl')} and {wording.setting('piholeApi')}",
-            kind=FailureClass.INVALID if answer.status < 500 else FailureClass.TEMPORARY,
+            kind=FailureClass.INVALID if response.status < 500 else FailureClass.TEMPORARY,
         )
     return passed(REACHED, f"{client.url} answers with the interface {api.value}")
 
@@ -139,16 +139,16 @@ def _tls(client: PiholeClient, settings: Settings) -> Finding:
 def _session(
     session: Session, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[Finding]:
-    answer = session.request("GET", SESSIONS)
-    if answer.status == 200:
-        yield from _with_sessions(session, answer.data)
-    elif answer.status == 403:
+    response = session.request("GET", SESSIONS)
+    if response.status == 200:
+        yield from _with_sessions(session, response.data)
+    elif response.status == 403:
         # FTL 6.9 refuses the list to a password that may only read. The login has worked.
         yield passed(LOGIN, "Pi-hole accepts the password")
         yield from run_check(RIGHTS, lambda: _rights_without_sessions(session))
         yield skipped(SEATS, "Pi-hole does not show its sessions to this password")
     else:
-        raise answers.refusal(answer, "reading its sessions")
+        raise responses.refusal(response, "reading its sessions")
     yield from run_check(RECORDS, lambda: _records(session, settings, environment))
 
 
@@ -179,11 +179,11 @@ def _password_kind(session: Mapping[str, object] | None) -> str:
 def _rights(session: Session, password: str) -> Iterator[Finding]:
     problem = ""
     if password == CLI:
-        problem = answers.cli_session_reads_only()
+        problem = responses.cli_session_reads_only()
     elif password == APP and not _setting(session, "app_sudo"):
         by_variable = _setting(session, "app_sudo", "flags", "env_var") is True
         problem = (
-            answers.app_sudo_by_variable() if by_variable else answers.app_session_reads_only()
+            responses.app_sudo_by_variable() if by_variable else responses.app_session_reads_only()
         )
     if problem:
         yield failed(RIGHTS, problem, exit_code=USAGE)
@@ -211,8 +211,8 @@ def _seats(session: Session, used: int) -> Iterator[Finding]:
 def _setting(session: Session, name: str, *detail: str) -> object:
     """Return a setting of the API, or with `detail` what Pi-hole says about it."""
     query = "?detailed=true" if detail else ""
-    answer = session.get(f"{API}/{name}{query}", "reading its configuration")
-    return v6.config_value(answer, "webserver", "api", name, *detail)
+    response = session.get(f"{API}/{name}{query}", "reading its configuration")
+    return v6.config_value(response, "webserver", "api", name, *detail)
 
 
 def _records(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StackState
 from pic.core import credentials, wording
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered
+from pic.model.plan import LiveRecord, Plan, Snapshot, UnresponsiveTarget
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.dns import records as dns_records
@@ -51,7 +51,7 @@ class PiholeTarget(Target):
         try:
             reading = connect.read(settings, raw.cluster_id, environment, session)
         except PiholeError as error:
-            why = Unanswered(settings.pihole_url, error)
+            why = UnresponsiveTarget(settings.pihole_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
         return replace(raw, records=reading.records, shadows=reading.shadows)
 
@@ -165,7 +165,7 @@ class PiholeTarget(Target):
 
 def _session_timeouts(timeouts: ReadTimeouts) -> connect.SessionTimeouts:
     # Sending a request may take as long as its answer.
-    request = http.HttpTimeouts(timeouts.connect, timeouts.answer, timeouts.answer)
+    request = http.HttpTimeouts(timeouts.connect, timeouts.response, timeouts.response)
     return connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)
 
 

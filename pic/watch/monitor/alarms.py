@@ -28,7 +28,7 @@ class Alarms:
         # Findings that the next run may mend, and the messages of those that a run has had.
         self._waiting: dict[str, ProtectionFault] = {}
         self._tried: dict[str, str] = {}
-        self._last_answer = UNKNOWN
+        self._last_findings = UNKNOWN
         self._is_answering = False
 
     def evaluated(self, findings: Findings, *, run_follows: bool) -> None:
@@ -47,7 +47,7 @@ class Alarms:
         self._tried = {}
         self._is_answering = findings.answered
         if findings.answered:
-            self._last_answer = findings
+            self._last_findings = findings
 
     def run_ended(self, report: RunReport) -> None:
         """Raise what a run has failed to mend. The next reading decides about the rest."""
@@ -73,7 +73,7 @@ class Alarms:
     @property
     def values(self) -> HostValues:
         """The values for the metrics, absent in place of 0 while the hosts are unknown."""
-        last = self._last_answer
+        last = self._last_findings
         if not (self._is_answering or self.raised or last.errors):
             return HostValues()
         risks = [it.risk for it in self.raised.values()]

@@ -158,16 +158,16 @@ class Audit:
             return
         batch = self._rotation.take(size)
         sent = self._reader.requests
-        answers = self._reader.read([self._questions[it] for it in batch], now)
+        readings = self._reader.read([self._questions[it] for it in batch], now)
         self._requests_left -= self._reader.requests - sent
         self._rotation.answered(batch)
-        for resource, answer in answers.items():
+        for resource, reading in readings.items():
             earlier = self.readings.get(resource)
-            if answer.problem and not (earlier and earlier.problem):
+            if reading.problem and not (earlier and earlier.problem):
                 # The cause may pass, and the host is in error until it is read again.
                 self._rotation.ask_again(resource)
-        self.readings.update(answers)
-        self.recent.update(answers)
+        self.readings.update(readings)
+        self.recent.update(readings)
 
     def _end_turn(self) -> None:
         self._rotation.queue.clear()

@@ -62,6 +62,6 @@ class Rotation:
 
     def _place(self, row: PublicResource) -> tuple[int, bool, bool, int]:
         """Sort by the time since the last reading, and then put hosts with a login first."""
-        has_login = bool(row.sso or row.whitelist or row.locks or row.private)
+        has_login = bool(row.sso or row.whitelist or row.credentials or row.private)
         # The hash differs in each process, so a watcher that often restarts still reads all hosts.
         return self._asked_in[row.id], row.id in self._suspects, not has_login, hash(row.host)

@@ -45,10 +45,12 @@ class Publisher:
         self._error = ""
         self._digest = ""
 
-    def evaluated(self, verdict: EvaluationResult, plan: Plan | None, *, is_resync: bool) -> None:
+    def evaluated(
+        self, evaluation: EvaluationResult, plan: Plan | None, *, is_resync: bool
+    ) -> None:
         """Take in an evaluation, and its plan if it has made one."""
-        seen = hash((verdict, plan.held, plan.sources)) if plan else self._seen
-        if verdict.in_sync and self._error:
+        seen = hash((evaluation, plan.held, plan.sources)) if plan else self._seen
+        if evaluation.in_sync and self._error:
             self.run_ended("")
         if seen != self._seen:
             self._seen = seen

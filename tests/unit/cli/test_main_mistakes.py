@@ -12,7 +12,7 @@ from pic.core import logs, wording
 from pic.planning.sources.keys import PREFIX
 from pic.report.layout import wrapping
 from pic.settings.stack_file import StackFile
-from pic.targets.pihole.client import answers
+from pic.targets.pihole.client import responses
 from tests.support.api import CLUSTER, REMEMBERING, ingress
 from tests.support.fakes import run_pic
 from tests.support.publishing import HOST, publishing
@@ -108,7 +108,7 @@ def test_a_wrong_password_names_the_variable_that_has_it(variable):
     with wording.using(wording.Renderer()):
         renderers.choose(argparse.Namespace(), {variable: "wrong"})
 
-        assert says(answers.wrong_password(), variable)
+        assert says(responses.wrong_password(), variable)
 
 
 def test_a_terminal_gets_a_long_message_in_rows_with_its_command_whole():

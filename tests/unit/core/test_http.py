@@ -146,7 +146,7 @@ def test_the_size_limit_is_exact_without_a_length(raw) -> None:
     with serving(raw % b"12345", raw % b"12345") as server:
         client = forge.ForgeClient(server.url, ("Token", "secret"))
         assert client.send("GET", "x", limit=5) == b"12345"
-        with pytest.raises(forge.AnswerTooLargeError):
+        with pytest.raises(forge.ResponseTooLargeError):
             client.send("GET", "x", limit=4)
 
 

@@ -1,7 +1,7 @@
 import pytest
 
 from pic.model.notices import Level, Notice, Reason, Ref
-from pic.model.reasons import Fate
+from pic.model.reasons import ReasonOutcome
 from tests.support.wording import says
 
 WEB = Ref("Ingress", "prod", "web")
@@ -14,7 +14,7 @@ def test_advice_is_whole_sentences() -> None:
 
 
 def test_a_live_object_is_deleted_only_where_it_is_known_to_be_unwanted() -> None:
-    deleting = {reason for reason in Reason if reason.advice.fate is Fate.DELETED}
+    deleting = {reason for reason in Reason if reason.advice.outcome is ReasonOutcome.DELETED}
 
     assert deleting == {
         Reason.API_HOST_PUBLISHED,
@@ -26,7 +26,9 @@ def test_a_live_object_is_deleted_only_where_it_is_known_to_be_unwanted() -> Non
 
 
 def test_a_reason_below_warning_affects_no_live_object() -> None:
-    assert {reason.advice.fate for reason in Reason if reason.level is Level.NORMAL} == {Fate.NONE}
+    assert {reason.advice.outcome for reason in Reason if reason.level is Level.NORMAL} == {
+        ReasonOutcome.NONE
+    }
 
 
 def test_the_reason_decides_the_level() -> None:

@@ -68,9 +68,9 @@ def test_unread_rules_hide_the_level_unless_the_host_is_known_to_be_closed(given
 
 
 def test_the_open_policy_has_nothing():
-    assert (OPEN.links, OPEN.clients, OPEN.shared, OPEN.locks) == (0, 0, 0, {})
+    assert (OPEN.links, OPEN.clients, OPEN.shared, OPEN.credentials) == (0, 0, 0, {})
     assert replace(OPEN, unlistable=frozenset({Part.LINKS})) == OPEN
-    assert AccessPolicy(password="", pincode=STAMP).locks == {
+    assert AccessPolicy(password="", pincode=STAMP).credentials == {
         Part.PASSWORD: "",
         Part.PINCODE: STAMP,
     }

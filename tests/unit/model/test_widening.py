@@ -102,10 +102,12 @@ def test_a_restricted_login_lets_in_those_who_pass_before_and_after_or_else_stay
             (before.sso and wanted.sso)
             or None not in (before.emails, wanted.emails)
             or wanted.emails == ()
-            or before.locks.items() & wanted.locks.items()
+            or before.credentials.items() & wanted.credentials.items()
         )
 
-        if any(not stamp and wanted.locks.get(lock) for lock, stamp in before.locks.items()):
+        if any(
+            not stamp and wanted.credentials.get(lock) for lock, stamp in before.credentials.items()
+        ):
             # A password from the dashboard stays while its replacement waits.
             assert old & new <= kept <= old, (before, wanted)
         elif shares_a_method or not before.has_login:

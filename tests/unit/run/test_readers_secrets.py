@@ -116,7 +116,7 @@ def evaluator_of(publisher):
     refill(evaluator)
     evaluation, _ = evaluator.evaluate()
     evaluator.deployed = json.loads(json.dumps(evaluation.deployment))
-    evaluator._evaluation = replace(evaluation, verdict=replace(evaluation.verdict, in_sync=True))  # noqa: SLF001
+    evaluator._evaluation = replace(evaluation, result=replace(evaluation.result, in_sync=True))  # noqa: SLF001
     publisher.api.requests.clear()
     return evaluator
 
@@ -131,7 +131,7 @@ def test_the_watcher_sees_a_rotation_at_its_resync(publisher):
     evaluator.refresh()
     evaluation, plan = evaluator.evaluate()
 
-    assert not evaluation.verdict.in_sync
+    assert not evaluation.result.in_sync
     assert passwords(plan)[HOST] == "prod/door uid-door 2"
 
 

@@ -16,7 +16,7 @@ def stored(writes):
 
 
 def test_a_record_is_read_as_it_was_written():
-    writes = Writes({"a.org": ENDED, "b.org": NO_ACCESS}, lock_ids={7: {"password": 3}})
+    writes = Writes({"a.org": ENDED, "b.org": NO_ACCESS}, credential_ids={7: {"password": 3}})
     assert stored(writes) == writes
 
 
@@ -49,7 +49,7 @@ def test_the_largest_record_fits_its_config_map():
     long = [f"{it:0253}" for it in range(failures.MOST_HOST_BYTES // 260)]
     ids = dict.fromkeys(("password", "pincode", "basic_auth"), 999_999)
     writes = Writes(
-        dict.fromkeys(long, NO_ACCESS), lock_ids=dict.fromkeys(range(900_000, 920_000), ids)
+        dict.fromkeys(long, NO_ACCESS), credential_ids=dict.fromkeys(range(900_000, 920_000), ids)
     )
 
     body = failures.config_map("name", "pic.prod", dict.fromkeys(long, "x" * 999), writes)

@@ -10,12 +10,12 @@ import pytest
 
 from pic.core.errors import ManifestError, PangolinError
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import Unanswered
+from pic.model.plan import UnresponsiveTarget
 from pic.model.published import (
     BaseDomain,
     Members,
+    PublicBackend,
     PublicResource,
-    PublicTarget,
     Published,
     Role,
     Site,
@@ -34,7 +34,7 @@ OURS = PublicResource(
     "a.example.com",
     "a.example.com",
     sso=False,
-    targets=(PublicTarget("web", 80, 1, enabled=True, health="healthy"),),
+    targets=(PublicBackend("web", 80, 1, enabled=True, health="healthy"),),
 )
 CLAIMED = PublicResource(ResourceId(8), "by-hand", "By hand", "b.example.com", whitelist=True)
 PUBLISHED = Published(
@@ -60,7 +60,7 @@ def read(text: str, settings: Settings = SETTINGS) -> RawSnapshot:
 def test_a_file_holds_locks_private_hosts_and_what_the_server_can(why: str) -> None:
     rows = (
         replace(OURS, id=ResourceId(-7)),
-        replace(CLAIMED, locks=frozenset({"password", "pincode"})),
+        replace(CLAIMED, credentials=frozenset({"password", "pincode"})),
     )
     more = replace(
         PUBLISHED, resources=rows, private_asked=True, private_unread=why, response_headers=False
@@ -81,7 +81,7 @@ def test_a_file_holds_what_planning_needs_and_no_resource_of_others() -> None:
 
 
 def test_a_file_says_why_pangolin_did_not_answer() -> None:
-    silent = Unanswered("https://api.example.com", PangolinError("no answer"))
+    silent = UnresponsiveTarget("https://api.example.com", PangolinError("no answer"))
 
     raw = read(
         snapshot_file.render(

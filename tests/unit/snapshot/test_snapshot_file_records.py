@@ -9,7 +9,7 @@ import pytest
 
 from pic.core.errors import ManifestError, PiholeError
 from pic.model import names
-from pic.model.plan import LiveRecord, Maker, Unanswered
+from pic.model.plan import LiveRecord, Maker, UnresponsiveTarget
 from pic.model.register import bucket_of
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
@@ -78,7 +78,7 @@ def test_without_a_read_of_pihole_a_file_has_no_records() -> None:
 
 
 def test_a_file_says_why_pihole_did_not_answer() -> None:
-    why = Unanswered("http://pi.hole", PiholeError("no answer: check the network"))
+    why = UnresponsiveTarget("http://pi.hole", PiholeError("no answer: check the network"))
 
     read = written_and_read(replace(raw_snapshot(), records=None, unread={"pihole": why}))
 

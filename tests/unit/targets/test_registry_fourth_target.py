@@ -9,7 +9,7 @@ import pytest
 from pic.core.errors import TargetError
 from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
-from pic.model.plan import TunnelRef, Unanswered
+from pic.model.plan import TunnelRef, UnresponsiveTarget
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.plan import desired_hosts
@@ -56,7 +56,7 @@ class Relay(Target):
         raw = replace(raw, schema=Schema(namespaced=False))
         if self.answers:
             return raw
-        why = Unanswered("memory:", TargetError("the relay is down"))
+        why = UnresponsiveTarget("memory:", TargetError("the relay is down"))
         return replace(raw, unread={**raw.unread, self.name: why})
 
     def observe(self, snapshot, _memory, _settings):

@@ -107,7 +107,7 @@ def test_a_host_without_an_object_is_work(evaluator: Evaluator) -> None:
 
     assert plan is not None
     assert [resource.host for resource in plan.resources] == [HOST]
-    verdict = evaluation.verdict
+    verdict = evaluation.result
     assert (verdict.in_sync, verdict.refusal, evaluation.removals) == (False, "", 0)
 
 
@@ -120,7 +120,7 @@ def test_live_objects_that_were_deployed_are_in_sync_without_a_new_plan(
     evaluator.deployed = dict(first.deployment)
     second, plan = evaluator.evaluate()
 
-    assert (first.verdict.in_sync, second.verdict.in_sync) == (False, True)
+    assert (first.result.in_sync, second.result.in_sync) == (False, True)
     assert plan is None
     assert evaluator.plan_count == 2
 
@@ -136,8 +136,8 @@ def test_an_object_that_was_changed_by_hand_is_work(api: Api, evaluator: Evaluat
     after, _ = evaluator.evaluate()
     again, _ = evaluator.evaluate()
 
-    assert (again.verdict.in_sync, after.verdict.in_sync) == (False, False)
-    assert after.verdict.work != before.verdict.work
+    assert (again.result.in_sync, after.result.in_sync) == (False, False)
+    assert after.result.work != before.result.work
 
 
 def test_a_changed_schema_makes_a_new_plan(api: Api, evaluator: Evaluator) -> None:
@@ -150,7 +150,7 @@ def test_a_changed_schema_makes_a_new_plan(api: Api, evaluator: Evaluator) -> No
     after, plan = evaluator.evaluate()
 
     assert plan is not None
-    assert after.verdict.work != before.verdict.work
+    assert after.result.work != before.result.work
 
 
 def test_an_evaluation_without_a_schema_fails(api: Api, evaluator: Evaluator) -> None:
@@ -211,14 +211,14 @@ def test_an_evaluation_reports_what_the_guard_refuses(api: Api, evaluator: Evalu
     refill(evaluator)
     evaluation, _ = evaluator.evaluate()
 
-    assert says(evaluation.verdict.refusal.splitlines()[1:], HOST)
-    assert (evaluation.removals, evaluation.verdict.closes) == (1, False)
+    assert says(evaluation.result.refusal.splitlines()[1:], HOST)
+    assert (evaluation.removals, evaluation.result.closes) == (1, False)
 
     api.set_objects(f"{NETWORKING}/ingresses", mistyped(ingress("web", HOST, block_access="true")))
     refill(evaluator)
-    blocked = evaluator.evaluate()[0].verdict
-    assert (blocked.closes, blocked.refusal) == (True, evaluation.verdict.refusal)
-    assert blocked.work != evaluation.verdict.work
+    blocked = evaluator.evaluate()[0].result
+    assert (blocked.closes, blocked.refusal) == (True, evaluation.result.refusal)
+    assert blocked.work != evaluation.result.work
 
 
 def test_a_namespace_that_begins_to_go_makes_a_new_plan(evaluator: Evaluator, api: Api) -> None:
@@ -230,7 +230,7 @@ def test_a_namespace_that_begins_to_go_makes_a_new_plan(evaluator: Evaluator, ap
 
     assert plan is not None
     assert plan.resources == ()
-    assert (first.verdict.in_sync, second.verdict.in_sync) == (False, False)
+    assert (first.result.in_sync, second.result.in_sync) == (False, False)
 
 
 def test_an_evaluation_does_without_the_namespaces(evaluator: Evaluator, api: Api) -> None:
@@ -252,7 +252,7 @@ def test_a_full_pass_that_is_due_is_work(
 
     evaluator.full_at = f"{year}-01-01T00:00:00Z"
 
-    assert [evaluator.evaluate()[0].verdict.in_sync] == verdicts
+    assert [evaluator.evaluate()[0].result.in_sync] == verdicts
 
 
 def test_a_resync_of_a_stack_by_namespaces_sees_a_changed_register(

@@ -46,14 +46,14 @@ def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publis
     evaluator = evaluator_of(publisher)
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
 
-    assert evaluator.evaluate()[0].verdict.in_sync
+    assert evaluator.evaluate()[0].result.in_sync
     evaluator.evaluate()  # this one learns the time of the deep read from the register
     assert evaluator.evaluate()[1] is None
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"enabled": False})
 
-    assert evaluator.evaluate(read_targets=False)[0].verdict.in_sync
-    assert not evaluator.evaluate()[0].verdict.in_sync
+    assert evaluator.evaluate(read_targets=False)[0].result.in_sync
+    assert not evaluator.evaluate()[0].result.in_sync
 
 
 def test_an_evaluation_without_a_change_reads_only_the_lists(publisher: Publisher) -> None:
@@ -63,7 +63,7 @@ def test_an_evaluation_without_a_change_reads_only_the_lists(publisher: Publishe
     evaluator.evaluate()
     publisher.server.log.clear()
 
-    assert evaluator.evaluate()[0].verdict.in_sync
+    assert evaluator.evaluate()[0].result.in_sync
     assert list(map(str, publisher.server.log)) == LISTS
 
 
@@ -81,7 +81,7 @@ def test_what_is_due_is_left_to_a_run(publisher: Publisher) -> None:
     publisher.remember(replace(register, known=old))
     publisher.server.log.clear()
 
-    assert not [evaluator.evaluate() for _ in range(2)][1][0].verdict.in_sync
+    assert not [evaluator.evaluate() for _ in range(2)][1][0].result.in_sync
     paths = {str(entry).partition("?")[0] for entry in publisher.server.log}
     assert not any(path.startswith("GET /resource/") for path in paths), paths
 
@@ -92,7 +92,7 @@ def test_a_pangolin_that_does_not_answer_is_a_reason_for_a_run(publisher: Publis
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
     publisher.server.die("a test")
 
-    assert not evaluator.evaluate()[0].verdict.in_sync
+    assert not evaluator.evaluate()[0].result.in_sync
 
 
 def test_an_object_of_an_operator_is_seen_with_a_refresh(publisher: Publisher) -> None:
@@ -127,39 +127,39 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
     publisher.deploy()
     evaluator = evaluator_of(publisher)
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
-    assert evaluator.evaluate()[0].verdict.in_sync
+    assert evaluator.evaluate()[0].result.in_sync
 
     body = service()
     annotations = {"pangolin.ingress.k8s.io/tcp-ports": "15432:80, 15433:80"}
     body["metadata"] |= {"uid": "uid-service", "annotations": annotations}
     publisher.api.set_objects(f"{CORE}/services", body)
     refill(evaluator)
-    assert not evaluator.evaluate()[0].verdict.in_sync
+    assert not evaluator.evaluate()[0].result.in_sync
 
     publisher.deploy()
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
     evaluation, _ = evaluator.evaluate()
     assert evaluation.deployment == evaluator.deployed
-    assert evaluation.verdict.in_sync
+    assert evaluation.result.in_sync
 
 
 def in_sync(publisher):
     evaluator = evaluator_of(publisher)
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
-    assert evaluator.evaluate()[0].verdict.in_sync
+    assert evaluator.evaluate()[0].result.in_sync
     return evaluator
 
 
 def test_a_password_from_the_dashboard_is_a_reason_for_a_run(publisher):
     publisher.others = {"read_secrets": True}
     state = deploy(publisher, ingress("web", HOST, **LOCKED))
-    writes = Writes(lock_ids={publisher.id_of(): state.resources[HOST].lock_ids})
+    writes = Writes(credential_ids={publisher.id_of(): state.resources[HOST].credential_ids})
     publisher.api.notes[f"{REGISTER}/failed"] = failures.config_map("failed", LABEL, {}, writes)
     evaluator = in_sync(publisher)
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
 
-    assert not evaluator.evaluate()[0].verdict.in_sync
+    assert not evaluator.evaluate()[0].result.in_sync
 
 
 def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publisher):
@@ -177,7 +177,7 @@ def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publi
 
     publisher.ingresses(blocked)
     refill(evaluator)
-    assert evaluator.evaluate()[0].verdict.in_sync
+    assert evaluator.evaluate()[0].result.in_sync
     evaluator.audit.resync()
     evaluator.audit_step()
-    assert not evaluator.evaluate()[0].verdict.in_sync
+    assert not evaluator.evaluate()[0].result.in_sync

@@ -77,7 +77,7 @@ def test_unchanged_records_are_read_but_not_planned_again(
 ) -> None:
     results = [evaluator.evaluate() for _ in range(2)]
 
-    assert [(result.verdict.in_sync, plan) for result, plan in results] == [(True, None)] * 2
+    assert [(result.result.in_sync, plan) for result, plan in results] == [(True, None)] * 2
     assert evaluator.plan_count == 1
     assert (logins(pihole), pihole.sessions) == (3, 0)
 
@@ -94,12 +94,12 @@ def test_a_record_that_was_changed_by_hand_is_a_reason_for_a_run(
     after, _ = evaluator.evaluate()
 
     assert plan is not None
-    assert [evaluation.verdict.in_sync for evaluation in (before, changed, after)] == [
+    assert [evaluation.result.in_sync for evaluation in (before, changed, after)] == [
         True,
         False,
         True,
     ]
-    assert changed.verdict.work != before.verdict.work
+    assert changed.result.work != before.result.work
 
 
 def test_an_owned_record_that_is_not_planned_is_a_reason_for_a_run(
@@ -107,7 +107,7 @@ def test_an_owned_record_that_is_not_planned_is_a_reason_for_a_run(
 ) -> None:
     pihole.lines = [LINE, LINE.replace(HOST, "gone.lan")]
 
-    assert evaluator.evaluate()[0].verdict.in_sync is False
+    assert evaluator.evaluate()[0].result.in_sync is False
 
 
 def test_record_removals_that_the_guard_holds_are_no_work_and_in_the_plan(
@@ -121,7 +121,7 @@ def test_record_removals_that_the_guard_holds_are_no_work_and_in_the_plan(
     assert [(held.host, held.verdict) for held in plan.held] == [
         (f"h{number}.lan/A", Verdict.REMOVED) for number in range(9)
     ]
-    assert (evaluation.verdict.refusal, evaluation.removals) == ("", 0)
+    assert (evaluation.result.refusal, evaluation.removals) == ("", 0)
 
 
 def test_record_removals_that_the_guard_refuses_are_counted(api: Api, evaluator: Evaluator) -> None:
@@ -130,21 +130,21 @@ def test_record_removals_that_the_guard_refuses_are_counted(api: Api, evaluator:
 
     evaluation, _ = evaluator.evaluate()
 
-    assert says(evaluation.verdict.refusal.splitlines()[1:], HOST, TARGET)
+    assert says(evaluation.result.refusal.splitlines()[1:], HOST, TARGET)
     assert evaluation.removals == 1
 
 
 def test_records_that_pic_does_not_own_are_ignored(evaluator: Evaluator, pihole: PiHole) -> None:
     pihole.lines = [LINE, "192.0.2.7 nas.lan"]
 
-    assert evaluator.evaluate()[0].verdict.in_sync is True
+    assert evaluator.evaluate()[0].result.in_sync is True
 
 
 def test_a_removed_annotation_is_a_reason_for_a_run(api: Api, evaluator: Evaluator) -> None:
     set_ingress(api, {})
     refill(evaluator)
 
-    assert evaluator.evaluate()[0].verdict.in_sync is False
+    assert evaluator.evaluate()[0].result.in_sync is False
 
 
 def test_a_pi_hole_that_does_not_answer_is_a_reason_for_a_run(
@@ -157,12 +157,12 @@ def test_a_pi_hole_that_does_not_answer_is_a_reason_for_a_run(
     pihole.restart()
     back, _ = evaluator.evaluate()
 
-    assert [evaluation.verdict.in_sync for evaluation in (before, away, back)] == [
+    assert [evaluation.result.in_sync for evaluation in (before, away, back)] == [
         True,
         False,
         True,
     ]
-    assert away.verdict.work != before.verdict.work
+    assert away.result.work != before.result.work
 
 
 def test_an_evaluation_waits_only_briefly_for_a_locked_pi_hole(
@@ -174,7 +174,7 @@ def test_an_evaluation_waits_only_briefly_for_a_locked_pi_hole(
     with hold_lock(pihole.url):
         evaluation, _ = evaluator.evaluate()
 
-    assert (evaluation.verdict.in_sync, logins(pihole)) == (False, before)
+    assert (evaluation.result.in_sync, logins(pihole)) == (False, before)
 
 
 def test_the_last_reading_counts_if_pi_hole_is_not_read(
@@ -183,7 +183,7 @@ def test_the_last_reading_counts_if_pi_hole_is_not_read(
     before = logins(pihole)
     pihole.lines = []
 
-    assert evaluator.evaluate(read_targets=False)[0].verdict.in_sync is True
+    assert evaluator.evaluate(read_targets=False)[0].result.in_sync is True
     assert logins(pihole) == before
 
 
@@ -196,4 +196,4 @@ def test_annotations_identify_owned_records_that_have_no_marker(api: Api, tmp_pa
         pihole.lines = []
         after, _ = evaluator.evaluate()
 
-    assert (before.verdict.in_sync, after.verdict.in_sync) == (True, False)
+    assert (before.result.in_sync, after.result.in_sync) == (True, False)

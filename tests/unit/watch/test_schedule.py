@@ -23,7 +23,7 @@ INTERVALS = Intervals()
 WAIT, EVALUATE, RUN = LoopAction.WAIT, LoopAction.EVALUATE, LoopAction.RUN
 IN_SYNC, DIFFERS = EvaluationResult(in_sync=True), EvaluationResult(in_sync=False, work="a")
 OTHER_WORK = EvaluationResult(in_sync=False, work="b")
-IDLE = ScheduleState(ready=True, evaluated_at=0.0, resynced_at=0.0, verdict=IN_SYNC)
+IDLE = ScheduleState(ready=True, evaluated_at=0.0, resynced_at=0.0, evaluation=IN_SYNC)
 
 
 def decide(state: ScheduleState, now: float) -> Decision:

@@ -89,8 +89,8 @@ class OptIns:
                 yield _exposed_item(served, policy, f"{served.shown}, {refusal}")
         if self._settings.namespaces:
             setting = wording.setting("namespaces")
-            words = f"any route for it outside {setting}, which pic does not read"
-            yield ExposedItem.of_unread(_ROUTES_OF_UNREAD_NAMESPACES, words)
+            description = f"any route for it outside {setting}, which pic does not read"
+            yield ExposedItem.of_unread(_ROUTES_OF_UNREAD_NAMESPACES, description)
 
     def _is_forbidden(self, served: ServedObject, host: str) -> bool:
         """Say whether `pic:hostPolicy` denies a host to the namespace of a served object."""
@@ -158,7 +158,7 @@ def _options(route: ProxyRoute) -> IngressOptions:
     return annotations.read(written, route.source.labels if route.source else {})
 
 
-def _exposed_item(served: ServedObject, policy: AccessPolicy, words: str) -> ExposedItem:
+def _exposed_item(served: ServedObject, policy: AccessPolicy, description: str) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
     The item needs more tokens the more visitors Pangolin lets in. So an approval that was given
@@ -173,7 +173,9 @@ def _exposed_item(served: ServedObject, policy: AccessPolicy, words: str) -> Exp
     if policy.level is AccessLevel.PUBLIC:
         approvals |= approval_tokens(served.routes, *pic_annotations, "everyone")
     token = token_for(served.about, *sorted(served.paths), *pic_annotations)
-    return ExposedItem(token=token, approvals=approvals, cause=served.about.title, words=words)
+    return ExposedItem(
+        token=token, approvals=approvals, cause=served.about.title, description=description
+    )
 
 
 def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:

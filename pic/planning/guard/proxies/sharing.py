@@ -240,8 +240,10 @@ class SharedHostGuard:
         token = "+".join(("unlisted", *unlisted_kinds))
         if token in approved:
             return unapproved
-        words = f"whatever pic cannot see while it may not list {', '.join(unlisted_kinds)}"
-        return replace(unapproved, routes=[*unapproved.routes, ExposedItem.of_unread(token, words)])
+        description = f"whatever pic cannot see while it may not list {', '.join(unlisted_kinds)}"
+        return replace(
+            unapproved, routes=[*unapproved.routes, ExposedItem.of_unread(token, description)]
+        )
 
     def _current_entry(self, resource: Resource) -> HostEntry | None:
         """Return a host's entry in the register, if the host still exists and keeps its owners.

@@ -30,13 +30,13 @@ class ExposedItem:
             approval, so it still counts as one.
         approvals: The tokens that the register keeps once the item is approved.
         cause: The name of the route or filter, which is the same at every host.
-        words: Describes a route in a message.
+        description: Describes a route in a message.
     """
 
     token: str
     approvals: AbstractSet[str]
     cause: str
-    words: str = ""
+    description: str = ""
 
     @classmethod
     def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
@@ -44,9 +44,9 @@ class ExposedItem:
         return cls(route_filter.token, route_filter.approvals, cause=route_filter.filter.name)
 
     @classmethod
-    def of_unread(cls, token: str, words: str) -> "ExposedItem":
+    def of_unread(cls, token: str, description: str) -> "ExposedItem":
         """Return the item for routes that pic cannot see."""
-        return cls(token=token, approvals={token}, cause=token, words=words)
+        return cls(token=token, approvals={token}, cause=token, description=description)
 
     def is_approved(self, approved: AbstractSet[str]) -> bool:
         """Say whether the tokens of a host's register entry cover the item."""
@@ -114,7 +114,7 @@ class Unapproved:
         if self.unknown:
             sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
         if self.routes:
-            routes = " and ".join(it.words for it in self.routes)
+            routes = " and ".join(it.description for it in self.routes)
             sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
         return ". ".join(sentences)
 

@@ -82,14 +82,17 @@ class ControllerServices:
         address = f"{backend.service}.{backend.namespace}.svc.{self._settings.cluster_domain}"
         try:
             # The backend names its own namespace. `target.ip` may be a DNS name.
-            target = self._resolver.resolve(backend, "", scheme).target
+            resolved = self._resolver.resolve(backend, "", scheme).backend
         except BackendError as error:
             self.problems[class_name] = self._unreachable(controller, error.problem)
             self._addresses[class_name] = address, None
         else:
             # A controller serves its Ingresses on every port, which None stands for. But other
             # servers may share the address of an ExternalName Service, so there the port counts.
-            self._addresses[class_name] = target.ip, None if target.ip == address else target.port
+            self._addresses[class_name] = (
+                resolved.ip,
+                None if resolved.ip == address else resolved.port,
+            )
 
     def _unreachable(self, controller: ControllerEntry, problem: Problem) -> Problem:
         """Return the problem of a controller whose Service pic cannot resolve, with a remedy."""

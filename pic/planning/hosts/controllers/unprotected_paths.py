@@ -54,11 +54,11 @@ def claims_adding_paths(
     if live.routing.is_read:
         new_backends -= set(map(key, live.spec.targets))
     # pic may rewrite a path before it deploys it, so look for both forms.
-    rewritten = paths.served([it.target for it in routes])
+    rewritten = paths.served([it.backend for it in routes])
     adding_sources = {
         route.ingress.key
         for route, backend in zip(routes, rewritten, strict=True)
-        if key(route.target) in new_backends or key(backend) in new_backends
+        if key(route.backend) in new_backends or key(backend) in new_backends
     }
     # A proxy serves all paths of a host, so pic could not keep a new path from being exposed.
     direct = (it for it in claims if not (it.ingress.gateway or it.ingress.controller))

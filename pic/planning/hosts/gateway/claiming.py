@@ -46,7 +46,7 @@ from pic.planning.sources.selection import (
     options_of,
     opts_out,
 )
-from pic.settings.fields import GatewayTarget
+from pic.settings.fields import GatewayDestination
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -87,7 +87,7 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         # `merged` takes claims, so each set of options is wrapped in a claim without a host.
         access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
-        lock_unreadable=own.lock_unreadable or inherited.lock_unreadable,
+        credential_unreadable=own.credential_unreadable or inherited.credential_unreadable,
         protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,
     )
     problems = (*own.problems, *inherited.problems)
@@ -291,7 +291,7 @@ class RouteClaims:
             selected = self._as_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
                 self._reader.ignored[route.source.key] = DISABLED
-            elif listener.entry.target is GatewayTarget.GATEWAY:
+            elif listener.entry.target is GatewayDestination.GATEWAY:
                 for host, attached in by_host.items():
                     yield from self._through_gateway(
                         selected, host, [it.listener for it in attached]
@@ -367,7 +367,7 @@ class RouteClaims:
         )
         (source, options, inherited) = self._inheriting(source, gateway.key)
         errors = {}
-        if gateway_settings.target is GatewayTarget.ROUTES:
+        if gateway_settings.target is GatewayDestination.ROUTES:
             errors = dict(self._host_errors(route, by_host))
             options = direct.options(options, route.spec, gateway_settings, self._snapshot.schema)
             listeners = (it.listener for attached in by_host.values() for it in attached)
@@ -399,7 +399,7 @@ class RouteClaims:
         `subdomain`, are dropped with a warning, because they could reach another host at the
         Gateway.
         """
-        if listener.entry.target is GatewayTarget.ROUTES:
+        if listener.entry.target is GatewayDestination.ROUTES:
             return source.annotations
         for key in proxy_service.RESERVED & source.annotations.keys():
             message = f"{key} has no effect with target: gateway. Use a filter or spec.hostnames"
@@ -602,7 +602,7 @@ def _protects(source: Ingress) -> bool:
         or options.require_login
         or options.block_access
         or options.access.protects
-        or options.lock_unreadable
+        or options.credential_unreadable
     )
 
 

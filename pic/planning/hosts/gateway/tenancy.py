@@ -170,7 +170,7 @@ def _approved_owners(
             continue
         remedy = Approve(digest)
         message = (
-            f"{host} belongs to {entry.owners_in_words}. The Gateway serves this route too, but"
+            f"{host} belongs to {entry.owners_text}. The Gateway serves this route too, but"
             " the route cannot keep the host or give it a Secret. To make namespace"
             f" {guest} an owner as well, the platform team can {wording.step(remedy)}"
         )

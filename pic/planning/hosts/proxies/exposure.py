@@ -59,9 +59,9 @@ class ProxyExposure:
             if live and not live.offered and self._snapshot.schema.protection:
                 self._log.put(list_notice(virtual_host, bypassed_lists, sources[0], "is blocked"))
                 return replace(merged, resource=blocked(resource))
-            fate = claimed.without_resource
+            outcome = claimed.without_resource
             return self._refused(
-                merged, list_notice(virtual_host, bypassed_lists, sources[0], fate)
+                merged, list_notice(virtual_host, bypassed_lists, sources[0], outcome)
             )
         # The guard holds a new host with an unknown filter. It does not judge a plan from files
         # alone, so such a plan refuses the host here.
@@ -95,11 +95,11 @@ def blocked(resource: Resource) -> Resource:
 
 
 def list_notice(
-    virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, fate: str
+    virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, outcome: str
 ) -> Notice:
     """Return the warning that a host is closed, because strangers would pass an address list.
 
-    `fate` has words such as "is blocked". The message names only the first of `lists`.
+    `outcome` has words such as "is blocked". The message names only the first of `lists`.
     """
     why = (
         f"The {virtual_host.proxy.noun} sees only the address of the tunnel, so the list cannot"
@@ -108,7 +108,7 @@ def list_notice(
     )
     if lists[0].filter.detail == CERTIFICATE:
         why = _NO_CERTIFICATES
-    message = f"{virtual_host.host} {fate}, because {lists[0]}. {why}"
+    message = f"{virtual_host.host} {outcome}, because {lists[0]}. {why}"
     route = lists[0].route
     # The route names no class or Gateway of this proxy, so explain why it counts.
     if route.source and not assignment.is_own(route, virtual_host.proxy):

@@ -13,7 +13,7 @@ from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.gateway.attachment import entry_for
 from pic.planning.hosts.gateway.proxied import GatewayBackends, named_service
 from pic.planning.hosts.proxies.software import Classes, Software
-from pic.settings.fields import GatewayEntry, GatewayTarget
+from pic.settings.fields import GatewayDestination, GatewayEntry
 from pic.settings.parse import Settings
 
 
@@ -92,9 +92,9 @@ class ProxyIndex:
         owners = resource.owners or Owner.of_labels(resource.namespace, resource.labels)
         gateway = next((it.about for it in owners if it.kind == names.GATEWAY), None)
         # A proxy gets the whole host. A backend with a path beside it is that of an Ingress.
-        for target in sorted(resource.spec.targets, key=lambda it: it.path is not None):
+        for backend in sorted(resource.spec.targets, key=lambda it: it.path is not None):
             # `method` is Pangolin's word for the scheme of a backend.
-            if proxy := self._proxy_at(target.ip, target.port, target.method or "", gateway):
+            if proxy := self._proxy_at(backend.ip, backend.port, backend.method or "", gateway):
                 return proxy
         return None
 
@@ -153,7 +153,7 @@ class ProxyIndex:
         """Return a Gateway's settings in `pic:gateways`; None unless they say `target: gateway`."""
         parent = ParentRef(gateway.kind, gateway.namespace, gateway.name)
         entry = entry_for(parent, self._settings.gateways)
-        return entry if entry and entry.target is GatewayTarget.GATEWAY else None
+        return entry if entry and entry.target is GatewayDestination.GATEWAY else None
 
     def _port_names(
         self, service: tuple[str, str], number: int

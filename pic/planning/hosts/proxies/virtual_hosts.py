@@ -132,10 +132,10 @@ class RouteFilter:
             return f"{title} has {found.name}, which lets another service decide who gets in"
         if found.kind is FilterKind.UNREAD_PROXY:
             return f"pic cannot read the policies of the proxy that serves {found.name}"
-        words = f"{title} has {found.name}, which {found.detail or 'pic does not know'}"
+        text = f"{title} has {found.name}, which {found.detail or 'pic does not know'}"
         if found.kind is FilterKind.ADDRESS_LIST and not found.detail:
-            words = f"{title} is behind the address allow list {found.name}"
-        return f"{words}. {self.doubt}" if self.doubt else words
+            text = f"{title} is behind the address allow list {found.name}"
+        return f"{text}. {self.doubt}" if self.doubt else text
 
 
 @dataclass(frozen=True, slots=True)

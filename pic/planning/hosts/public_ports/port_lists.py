@@ -145,6 +145,6 @@ def _flaw(public: range, backends: Sequence[int | str], ports_left: int) -> str:
     return ""
 
 
-def _invalid(key: str, what: str, host: str | None = None) -> Problem:
-    """Return the problem of the annotation `key`. `what` says what is wrong with its value."""
-    return Problem(Reason.INVALID_ANNOTATION, f"{key} {what}. Until then {_PORTS_STAY}", host, key)
+def _invalid(key: str, flaw: str, host: str | None = None) -> Problem:
+    """Return the problem of the annotation `key`. `flaw` says what is wrong with its value."""
+    return Problem(Reason.INVALID_ANNOTATION, f"{key} {flaw}. Until then {_PORTS_STAY}", host, key)

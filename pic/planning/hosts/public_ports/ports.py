@@ -213,11 +213,13 @@ class PortMerger(Merger):
         self.notices.keep(host, routing)
         try:
             # A port has no scheme. Passing "http" only makes the resolver ignore `appProtocol`.
-            target = resolver.resolve(backend, service.namespace, "http").target
+            resolved = resolver.resolve(backend, service.namespace, "http").backend
         except BackendError as error:
             routing.leave_out(service, error.problem.reason, f"{host}: {error}")
         else:
-            routing.routes.append(Route(Backend(target.ip, target.port), paths.ROOT, service, host))
+            routing.routes.append(
+                Route(Backend(resolved.ip, resolved.port), paths.ROOT, service, host)
+            )
         return routing
 
 

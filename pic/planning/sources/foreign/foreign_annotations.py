@@ -51,7 +51,7 @@ CONTROLLERS = (
 ORIGINS = (*CONTROLLERS, balancers.LOAD_BALANCERS)
 # Stands for whatever reads a key with a protecting word under a prefix that pic does not know. That
 # may be no controller at all: a dashboard has keys such as `widget.password`.
-_UNKNOWN_TOOL = Controller("", "an unknown tool", "", (), (), "")
+UNKNOWN_TOOL = Controller("", "an unknown tool", "", (), (), "")
 
 MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
 SERVICE_MIDDLEWARES = "traefik.ingress.kubernetes.io/service.middlewares"
@@ -100,13 +100,13 @@ _DEFAULT_VALUES: Mapping[Topic, frozenset[str]] = {
 _OF_PUBLIC_HOSTS = frozenset({Topic.DENIED, Topic.FIREWALL})
 _ALL_ADDRESSES = "0.0.0.0/0"
 _Match = tuple[Controller, AnnotationRow]
-_PROTECTING_WORDS = re.compile(
+_PROTECTING_TERMS = re.compile(
     r"\b(authn?|authz|authenticat\w*|authoriz\w*|oauth2?|oidc|saml|ldap|jwt|m?tls-client|mtls|"
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"
     r"firewall|middlewares?|plugins?|login|password|captcha|crowdsec|iap)\b"
 )
 # Below a prefix that names Pangolin, its own words for access protect too.
-_PANGOLIN_ACCESS_WORDS = re.compile(
+_PANGOLIN_ACCESS_TERMS = re.compile(
     r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b"
 )
 # Tools that write blueprints take any prefix, but these names are theirs alone.
@@ -238,7 +238,7 @@ def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
     That excludes the annotations of former releases (`retired`), of load balancers, of unknown
     tools, and of other controllers for Pangolin (`peers`).
     """
-    others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS, _UNKNOWN_TOOL)
+    others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS, UNKNOWN_TOOL)
     return not row.retired and not any(controller is it for it in others)
 
 
@@ -354,11 +354,11 @@ def _guessed(key: str) -> _Match | None:
         if balancers.restricts(f"{prefix}/{name}"):
             return balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED)
         # Titles of policies come here too. "SecurityPolicy apps/auth" is more than a guess.
-        if _PROTECTING_WORDS.search(name) and " " not in key:
-            return _UNKNOWN_TOOL, AnnotationRow(key, Topic.LOGIN, _GUESSED)
+        if _PROTECTING_TERMS.search(name) and " " not in key:
+            return UNKNOWN_TOOL, AnnotationRow(key, Topic.LOGIN, _GUESSED)
         return None
-    protects = _PROTECTING_WORDS.search(name) or (
-        is_for_pangolin and _PANGOLIN_ACCESS_WORDS.search(name)
+    protects = _PROTECTING_TERMS.search(name) or (
+        is_for_pangolin and _PANGOLIN_ACCESS_TERMS.search(name)
     )
     if controller is None:
         return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, _GUESSED)) if protects else None
@@ -503,7 +503,7 @@ def list_known_protections(options: IngressOptions) -> list[Misplaced]:
     known = []
     for protection in options.foreign_protection:
         match = find(protection.key)
-        if match is None or match[0] is not _UNKNOWN_TOOL:
+        if match is None or match[0] is not UNKNOWN_TOOL:
             known.append(protection)
     return known
 
@@ -579,7 +579,7 @@ def without_effect(foreign: Sequence[ForeignAnnotation], reported: Sequence[str]
         if it.effect is not AnnotationEffect.NONE
         and it.key not in reported
         # An unknown tool may well go on reading its key.
-        and it.controller is not _UNKNOWN_TOOL
+        and it.controller is not UNKNOWN_TOOL
     ]
     if not lost:
         return None

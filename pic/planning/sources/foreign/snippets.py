@@ -107,20 +107,20 @@ def nginx(text: str) -> Summary:
 
 def _statements(text: str) -> Iterator[tuple[list[str], str]]:
     """Yield the words of each nginx statement, and its closing `;`, `{` or `}` ("" at a fault)."""
-    words: list[str] = []
+    tokens: list[str] = []
     for token in _TOKEN.finditer(text):
         if token["stray"]:
-            yield words, ""
+            yield tokens, ""
             return
         if token["end"]:
-            yield words, token["end"]
-            words = []
+            yield tokens, token["end"]
+            tokens = []
         elif token["quoted"]:
-            words.append(token["quoted"][1:-1])
+            tokens.append(token["quoted"][1:-1])
         elif token["word"]:
-            words.append(token["word"])
-    if words:
-        yield words, ""
+            tokens.append(token["word"])
+    if tokens:
+        yield tokens, ""
 
 
 class _Nginx:
@@ -141,11 +141,11 @@ class _Nginx:
         checks = []
         escapes = False
         directive_names = set[str]()
-        for words, terminator in _statements(text):
-            if words and terminator in (";", "{"):
-                directive_names.add(words[0])
-                checks.append(self._directive(words[0], words[1:]))
-            elif words or terminator != "}":
+        for tokens, terminator in _statements(text):
+            if tokens and terminator in (";", "{"):
+                directive_names.add(tokens[0])
+                checks.append(self._directive(tokens[0], tokens[1:]))
+            elif tokens or terminator != "}":
                 checks.append(SnippetCheck.UNKNOWN)
             self._block_depth += {"{": 1, "}": -1}.get(terminator, 0)
             escapes = escapes or self._block_depth < 0
@@ -272,20 +272,20 @@ def haproxy(text: str) -> Summary:
     acls: dict[str, SnippetCheck] = {}
     for line in text.split("\n"):
         try:
-            words = shlex.split(line, comments=True)
+            tokens = shlex.split(line, comments=True)
         except ValueError:
             checks.append(SnippetCheck.UNKNOWN)
             continue
-        if words[:1] == ["acl"] and words[2:]:
-            name, fetch = words[1:3]
+        if tokens[:1] == ["acl"] and tokens[2:]:
+            name, fetch = tokens[1:3]
             acls[name] = _strictest([_check_of_fetch(fetch), acls.get(name, SnippetCheck.NOTHING)])
             # Lines with one name add up, so it may extend an ACL that is used elsewhere.
             if acls[name] is not SnippetCheck.NOTHING:
                 checks.append(SnippetCheck.UNKNOWN)
-        elif words:
-            action = _action(" ".join(words))
-            condition = _strictest(list(_conditions(words, acls)))
-            refuses_nobody = action is SnippetCheck.NOTHING and "redirect" not in words
+        elif tokens:
+            action = _action(" ".join(tokens))
+            condition = _strictest(list(_conditions(tokens, acls)))
+            refuses_nobody = action is SnippetCheck.NOTHING and "redirect" not in tokens
             # Such a line may set a header by address, on which something else may act.
             if refuses_nobody and condition is SnippetCheck.ADDRESS:
                 condition = SnippetCheck.UNKNOWN
@@ -305,18 +305,18 @@ def _action(line: str) -> SnippetCheck:
     return SnippetCheck.UNKNOWN
 
 
-def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator[SnippetCheck]:
+def _conditions(tokens: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator[SnippetCheck]:
     """Yield what each term after the `if` or `unless` of a line of HAProxy checks.
 
     A term is an inline test such as `{ src 10.0.0.0/8 }`, or the name of one of `acls`. Operators
     and harmless built-in names are skipped, and any other name is `UNKNOWN`.
     """
-    rest = iter(words)
-    for word in rest:
-        if word in ("if", "unless"):
+    rest = iter(tokens)
+    for token in rest:
+        if token in ("if", "unless"):
             break
-    for word in rest:
-        term = word.lstrip("!")
+    for token in rest:
+        term = token.lstrip("!")
         if term == "{":
             yield _check_of_fetch(next(rest, ""))
             # This skips the patterns, up to the closing brace.

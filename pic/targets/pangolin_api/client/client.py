@@ -239,10 +239,10 @@ class Client:
         """
         if not live.targets:
             return
-        for target in live.targets:
-            body = {name: target.fields.get(name) for name in ("siteId", "port")}
+        for backend in live.targets:
+            body = {name: backend.fields.get(name) for name in ("siteId", "port")}
             body |= {"ip": targets.NOWHERE, ENABLED: True}
-            self.reader.request("POST", f"/target/{target.id}", "updateTarget", body)
+            self.reader.request("POST", f"/target/{backend.id}", "updateTarget", body)
         if not live.flag(ENABLED):
             self.reader.request(
                 "POST", self.reader.path(live.id), "updateResource", {ENABLED: True}
@@ -251,7 +251,7 @@ class Client:
 
     def _create(self, wanted: Wanted) -> Live:
         """Create a resource without targets, which is not yet public, and return it."""
-        path = f"{self.reader.org_path}/{self.reader.dialect.resource_word}"
+        path = f"{self.reader.org_path}/{self.reader.dialect.resource_segment}"
         try:
             row = self.reader.request("PUT", path, "createResource", self._create_body(wanted))
         except RejectedError as error:

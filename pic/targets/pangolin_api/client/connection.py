@@ -88,7 +88,7 @@ class PangolinTimeouts(http.Timeouts):
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class ApiResponse:
     """An answer of any status.
 
     Attributes:
@@ -127,8 +127,8 @@ def api_key(environment: Mapping[str, str]) -> str:
     name, dot, secret = key.partition(".")
     # Pangolin answers a key without a dot with 500, which looks like a fault of the server.
     has_both_parts = bool(name and dot and secret)
-    is_one_ascii_word = key.isascii() and key.isprintable() and " " not in key
-    if not has_both_parts or not is_one_ascii_word:
+    is_one_ascii_token = key.isascii() and key.isprintable() and " " not in key
+    if not has_both_parts or not is_one_ascii_token:
         raise PangolinError(
             f"the key in {place} does not have the form <id>.<secret> of a Pangolin API key. Copy"
             f" the whole key, or create a new one {where}",
@@ -168,7 +168,7 @@ class Connection:
         path: str,
         body: Raw | None = None,
         query: Mapping[str, str] | None = None,
-    ) -> Answer:
+    ) -> ApiResponse:
         """Send a request and return its answer.
 
         Args:
@@ -182,13 +182,15 @@ class Connection:
         """
         parameters = f"?{urlencode(query)}" if query else ""
         with self._patience.turn():
-            answer = self._send(method, f"{path}{parameters}", body)
-            if answer.status in DOWN:
-                problem = f"its proxy answers with {answer.status}. Check that Pangolin is running"
+            response = self._send(method, f"{path}{parameters}", body)
+            if response.status in DOWN:
+                problem = (
+                    f"its proxy answers with {response.status}. Check that Pangolin is running"
+                )
                 self._count_failure(method, f"no answer from {self.url} ({problem})")
             else:
                 self._patience.answered()
-            return answer
+            return response
 
     def _count_failure(self, method: str, problem: str) -> None:
         """Count an unanswered request towards giving up on Pangolin, unless it is a create.
@@ -199,8 +201,8 @@ class Connection:
         if method != "PUT":
             self._patience.failed(problem)
 
-    def _send(self, method: str, target: str, body: Raw | None) -> Answer:
-        """Send a request with its retries; `target` is the path with its query."""
+    def _send(self, method: str, path_and_query: str, body: Raw | None) -> ApiResponse:
+        """Send a request with its retries; `path_and_query` is the path with its query."""
         headers = {
             "Accept": "application/json",
             "Authorization": f"Bearer {self._key}",
@@ -208,14 +210,14 @@ class Connection:
             "User-Agent": "pic",
         }
         content = None if body is None else json.dumps(body).encode()
-        request = http.Request(method, f"{self.url}{_PREFIX}{target}", headers, content)
+        request = http.Request(method, f"{self.url}{_PREFIX}{path_and_query}", headers, content)
         policy = http.Policy(self.timeouts, LARGEST, repeated=("GET", "POST", "DELETE"))
         try:
             response = http.send(self._pool, policy, request)
-        except http.NoAnswerError as error:
-            unanswered = self._unanswered(error)
-            self._count_failure(method, str(unanswered))
-            raise unanswered from error
+        except http.NoResponseError as error:
+            failure = self._unanswered(error)
+            self._count_failure(method, str(failure))
+            raise failure from error
         if location := response.redirect:
             raise invalid(
                 f"{self.url} redirects to {location}. Set {wording.setting('pangolinUrl')} to the"
@@ -224,11 +226,11 @@ class Connection:
         after = response.headers.get("Retry-After", "")
         retry_after = int(after) if after.isdecimal() else None
         decoded, quote = response.object_or_quote()
-        return Answer(
+        return ApiResponse(
             response.status, body=decoded, text=quote, retry_after=retry_after, server=self.url
         )
 
-    def _unanswered(self, error: http.NoAnswerError) -> PangolinError:
+    def _unanswered(self, error: http.NoResponseError) -> PangolinError:
         """Return the error, with its remedy, for a rejected certificate or a missing answer."""
         cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
@@ -279,7 +281,7 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
     )
 
 
-def _described(error: http.NoAnswerError) -> str:
+def _described(error: http.NoResponseError) -> str:
     """Return in a few words why a request got no answer."""
     if isinstance(error, http.LimitError):
         return str(error)

@@ -51,8 +51,8 @@ def left(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
     # The clock of another machine may be ahead.
     access = min(MEMBERS, (integer(state.get(ACCESS_SETTLES)) or 0) - now)
     routes = min(ROUTES, (integer(state.get(ROUTES_SETTLE)) or 0) - now)
-    changes_targets = set(before.targets) != set(wanted.targets)
-    new_routes = ROUTES if changes_targets else 0.0
+    changes_backends = set(before.targets) != set(wanted.targets)
+    new_routes = ROUTES if changes_backends else 0.0
     return Lag(
         access=max(access, _lag_of_tightening(before, wanted)), routes=max(routes, new_routes)
     )
@@ -64,4 +64,4 @@ def _lag_of_tightening(before: Wanted, wanted: Wanted) -> float:
     closed = {it.part for it in widenings(wanted.declared, before.declared)}
     if closed.intersection((*policy.MEMBERS, policy.Part.EMAILS)):
         return MEMBERS
-    return ACCESS if closed or wanted.locks != before.locks else 0.0
+    return ACCESS if closed or wanted.credentials != before.credentials else 0.0

@@ -6,8 +6,8 @@ from threading import Lock
 from typing import Any, TypeVar
 
 from pic.core.errors import PangolinError
-from pic.targets.pangolin_api.client import answers
-from pic.targets.pangolin_api.client.connection import Answer
+from pic.targets.pangolin_api.client import responses
+from pic.targets.pangolin_api.client.connection import ApiResponse
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 
 T = TypeVar("T")
@@ -46,10 +46,10 @@ class Refusals:
 
     def __init__(self) -> None:
         self._lock = Lock()
-        self._refusal_by_route: dict[str, Answer | None] = {}
-        self._unanswered: PangolinError | None = None
+        self._refusal_by_route: dict[str, ApiResponse | None] = {}
+        self._connection_error: PangolinError | None = None
 
-    def answer(self, path: str, send: Callable[[], Answer]) -> Answer:
+    def answer(self, path: str, send: Callable[[], ApiResponse]) -> ApiResponse:
         """Send a request, or return the refusal that the first request for its route got.
 
         A route is a path without its ids. If the key may not read `/resource/1/rules`, then
@@ -59,14 +59,16 @@ class Refusals:
         # The other threads wait for the first answer, which may spare them their requests.
         with self._lock:
             # The reading has failed. Otherwise each thread in turn would wait for its time-out.
-            if self._unanswered:
-                raise self._unanswered
+            if self._connection_error:
+                raise self._connection_error
             if route not in self._refusal_by_route:
                 try:
-                    answer = send()
+                    response = send()
                 except PangolinError as error:
-                    self._unanswered = error
+                    self._connection_error = error
                     raise
-                self._refusal_by_route[route] = answer if answers.refuses_route(answer) else None
-                return answer
+                self._refusal_by_route[route] = (
+                    response if responses.refuses_route(response) else None
+                )
+                return response
         return self._refusal_by_route[route] or send()

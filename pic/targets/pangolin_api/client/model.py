@@ -28,7 +28,7 @@ POLICY = "resourcePolicyId"
 INLINE = "defaultResourcePolicyId"
 # What Pangolin calls the actions; it writes what a rule looks at in capitals.
 ACTIONS = {ALLOW: "ACCEPT", DENY: "DROP", PASS: "PASS"}
-_WORDS = {word: action for action, word in ACTIONS.items()}
+_PLANNED_ACTIONS = {api_name: action for action, api_name in ACTIONS.items()}
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -49,11 +49,13 @@ class PangolinRule:
     @property
     def planned(self) -> AccessRule:
         """The same rule as planning has it."""
-        return AccessRule(_WORDS.get(self.action, self.action), self.match.lower(), self.value)
+        return AccessRule(
+            _PLANNED_ACTIONS.get(self.action, self.action), self.match.lower(), self.value
+        )
 
 
 @dataclass(frozen=True, slots=True)
-class LockValue:
+class CredentialValue:
     """The value of a lock.
 
     Attributes:
@@ -79,10 +81,10 @@ class Wanted(HostOrPort):
         roles: The ids of roles, without the one of administrators.
         emails: The whitelist; an empty one switches it off.
         headers: All request headers, as lines `Name: value`, like `response_headers`.
-        locks: The stamp of each lock that is pic's, by its name in `access.LOCKS`; an empty one
+        credentials: The stamp of each lock that is pic's, by its name in `access.LOCKS`; an empty one
             removes the lock.
         renewed: The locks whose stamp is not the one that was written last.
-        credentials: Returns the value of a stamp for a lock, or raises a `PangolinError`. To write
+        read_credential: Returns the value of a stamp for a lock, or raises a `PangolinError`. To write
             a lock ends its sessions, so only one that is renewed or missing is asked for.
         private: Whether it is a private resource, with one address on each site.
     """
@@ -103,15 +105,17 @@ class Wanted(HostOrPort):
     emails: frozenset[str] | None = None
     headers: tuple[str, ...] | None = None
     response_headers: tuple[str, ...] | None = None
-    locks: Mapping[str, str] = field(default_factory=dict)
+    credentials: Mapping[str, str] = field(default_factory=dict)
     renewed: frozenset[str] = frozenset()
-    credentials: Callable[[str, str], LockValue] | None = field(default=None, compare=False)
+    read_credential: Callable[[str, str], CredentialValue] | None = field(
+        default=None, compare=False
+    )
     private: bool = False
 
     @property
     def declared(self) -> AccessPolicy:
         """The access policy that this resource asks for. Roles and users are named by their ids."""
-        locks: dict[str, Any] = dict(self.locks)
+        credentials: dict[str, Any] = dict(self.credentials)
         rules = None if self.rules is None else tuple(it.planned for it in sorted(self.rules))
         access = Access(
             roles=None if self.roles is None else _names(self.roles),
@@ -119,13 +123,13 @@ class Wanted(HostOrPort):
             emails=None if self.emails is None else _names(self.emails),
             rules=rules,
             private=self.private or None,
-            **locks,
+            **credentials,
         )
         return declared(access, sso=self.sso, blocked=self.block, enabled=self.enabled)
 
 
 @dataclass(frozen=True, slots=True)
-class LiveTarget:
+class LiveBackend:
     """A target in Pangolin; `fields` are all that it has."""
 
     id: int
@@ -144,21 +148,21 @@ class Live(HostOrPort):
         emails: Kept while the whitelist is off.
         hides_users: Why more users may pass than `users` has; None if it has them all.
         unread: The parts that were asked for and could not be read, each with the error.
-        locks: The id of each lock that it has, by its name in `access.LOCKS`. Only the list has
-            them, so they are read where `Wanted.locks` names one.
+        credentials: The id of each lock that it has, by its name in `access.LOCKS`. Only the list has
+            them, so they are read where `Wanted.credentials` names one.
     """
 
     id: ResourceId
     host: str
     fields: Raw
-    targets: tuple[LiveTarget, ...] = ()
+    targets: tuple[LiveBackend, ...] = ()
     rules: tuple[tuple[int, PangolinRule], ...] = ()
     roles: frozenset[int] = frozenset()
     users: frozenset[str] = frozenset()
     emails: frozenset[str] = frozenset()
     hides_users: PangolinError | None = None
     unread: Mapping[str, PangolinError] = field(default_factory=dict)
-    locks: Mapping[str, int] = field(default_factory=dict)
+    credentials: Mapping[str, int] = field(default_factory=dict)
 
     def flag(self, name: str) -> bool | None:
         """Return a switch; None if Pangolin does not say whether it is on."""
@@ -173,7 +177,7 @@ class Live(HostOrPort):
     @property
     def in_force(self) -> AccessPolicy:
         """The access policy in force, as far as it was read. Roles and users are named by id."""
-        locks: dict[str, Any] = dict.fromkeys(self.locks, "")
+        credentials: dict[str, Any] = dict.fromkeys(self.credentials, "")
         return AccessPolicy(
             enabled=self.flag(ENABLED) is not False,
             blocked=bool(self.flag(BLOCK)),
@@ -183,7 +187,7 @@ class Live(HostOrPort):
             roles=_names(self.roles),
             users=_names(self.users),
             emails=_names(self.emails) if self.flag(WHITELIST) else None,
-            **locks,
+            **credentials,
         )
 
     @property

@@ -16,7 +16,7 @@ from pic.snapshot.loose import part
 from pic.targets.pangolin_api.client.errors import invalid
 
 OLDEST = "1.17"
-WORDS = ("public-resource", "resource")  # the newest first
+RESOURCE_SEGMENTS = ("public-resource", "resource")  # the newest first
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,19 +24,19 @@ class Dialect:
     """What this Pangolin can do. A caller may keep it, because only an update changes it.
 
     Attributes:
-        resource_word: What a resource is called in paths: `resource` or `public-resource`.
+        resource_segment: What a resource is called in paths: `resource` or `public-resource`.
         create: The fields of a create.
         update: The fields of an update.
-        target: The fields of a target; as the other fields, only those need it that write.
+        backend: The fields of a target; as the other fields, only those need it that write.
         matches: What a rule can look at; empty if the document does not say it.
         org_providers: Whether it has a list of an organisation's identity providers, which the free
             edition lacks.
     """
 
-    resource_word: str
+    resource_segment: str
     create: frozenset[str] = frozenset()
     update: frozenset[str] = frozenset()
-    target: frozenset[str] = frozenset()
+    backend: frozenset[str] = frozenset()
     matches: frozenset[str] = frozenset()
     org_providers: bool = False
 
@@ -57,17 +57,17 @@ def read(document: object, url: str) -> Dialect:
         PangolinError: It is no Pangolin, or too old.
     """
     paths = part(document, "paths")
-    for word in WORDS:
-        listing = part(paths, f"/org/{{orgId}}/{word}s", "get")
+    for segment in RESOURCE_SEGMENTS:
+        listing = part(paths, f"/org/{{orgId}}/{segment}s", "get")
         if listing:
             if not _has_parameter(listing, "pageSize"):
                 raise too_old(url, "its lists have no pages")
-            resource_path = f"/{word}/{{resourceId}}"
+            resource_path = f"/{segment}/{{resourceId}}"
             return Dialect(
-                resource_word=word,
-                create=_body_fields(paths, f"/org/{{orgId}}/{word}", "put"),
+                resource_segment=segment,
+                create=_body_fields(paths, f"/org/{{orgId}}/{segment}", "put"),
                 update=_body_fields(paths, resource_path, "post"),
-                target=_body_fields(paths, f"{resource_path}/target", "put"),
+                backend=_body_fields(paths, f"{resource_path}/target", "put"),
                 matches=_choices(_schema(paths, f"{resource_path}/rule", "put"), "match"),
                 org_providers="/org/{orgId}/idp" in paths,
             )

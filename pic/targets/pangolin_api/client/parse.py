@@ -10,14 +10,14 @@ from pic.model.ports import TCP, UDP, Port
 from pic.model.published import (
     BaseDomain,
     ListedSite,
+    PublicBackend,
     PublicResource,
-    PublicTarget,
     Role,
     Site,
     User,
 )
 from pic.model.resource_id import ResourceId
-from pic.targets.pangolin_api.client import locks
+from pic.targets.pangolin_api.client import credentials
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -25,7 +25,7 @@ from pic.targets.pangolin_api.client.model import (
     SSO,
     WHITELIST,
     Live,
-    LiveTarget,
+    LiveBackend,
     PangolinRule,
 )
 
@@ -40,7 +40,7 @@ _LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing report
 _CHECKING = "newt"  # the only kind of a site that checks the health of targets
 
 # Each new set takes 200 bytes, even an empty one.
-_NO_LOCKS: frozenset[str] = frozenset()
+_NO_CREDENTIALS: frozenset[str] = frozenset()
 
 
 def flag(row: Raw, name: str) -> bool | None:
@@ -109,11 +109,11 @@ def listed(row: Raw) -> PublicResource:
     authentication.
     """
     port = _port(row)
-    lock_ids: dict[str, int] = {}
-    for name, endpoint in locks.ROUTES.items():
-        lock_id = integer(row.get(endpoint.listed))
-        if lock_id:
-            lock_ids[name] = lock_id
+    credential_ids: dict[str, int] = {}
+    for name, endpoint in credentials.ROUTES.items():
+        credential_id = integer(row.get(endpoint.listed))
+        if credential_id:
+            credential_ids[name] = credential_id
     return PublicResource(
         id=ResourceId(number(row, "resourceId")),
         nice_id=text(row.get("niceId")),
@@ -122,11 +122,11 @@ def listed(row: Raw) -> PublicResource:
         enabled=flag(row, "enabled") is not False,
         sso=False if port else flag(row, "sso"),
         whitelist=False if port else flag(row, "whitelist"),
-        locks=frozenset(lock_ids) if lock_ids and not port else _NO_LOCKS,
-        lock_ids={} if port else lock_ids,
+        credentials=frozenset(credential_ids) if credential_ids and not port else _NO_CREDENTIALS,
+        credential_ids={} if port else credential_ids,
         targets=tuple(
-            _listed_target(mapping(target, "targets[]"))
-            for target in sequence(row.get("targets"), "targets")
+            _listed_target(mapping(backend, "targets[]"))
+            for backend in sequence(row.get("targets"), "targets")
         ),
         domain_id=text(row.get("domainId")),
         sites=tuple(
@@ -155,9 +155,9 @@ def _listed_site(row: Raw) -> ListedSite:
     return ListedSite(number(row, "siteId"), nice_id, flag(row, "online"))
 
 
-def _listed_target(row: Raw) -> PublicTarget:
+def _listed_target(row: Raw) -> PublicBackend:
     """Parse a target as the list of resources shows it, which is without its path."""
-    return PublicTarget(
+    return PublicBackend(
         id=number(row, "targetId"),
         site=integer(row.get("siteId")) or 0,
         ip=text(row.get("ip")),
@@ -182,14 +182,14 @@ def live(row: Raw) -> Live:
     return Live(resource_id, host, fields)
 
 
-def target(row: Raw) -> LiveTarget:
+def target(row: Raw) -> LiveBackend:
     """Parse a target."""
     switches = {
         "enabled": flag(row, "enabled") is not False,
         "hcEnabled": flag(row, "hcEnabled") is True,
     }
     fields = {**row, **switches, "hcHeaders": _headers(row.get("hcHeaders"))}
-    return LiveTarget(number(row, "targetId"), fields)
+    return LiveBackend(number(row, "targetId"), fields)
 
 
 def _headers(value: object) -> object:

@@ -21,7 +21,7 @@ from pic.model.access import Access, Asked
 from pic.model.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api import access
-from pic.targets.pangolin_api.client import answers, parse, private, reading
+from pic.targets.pangolin_api.client import parse, private, reading, responses
 from pic.targets.pangolin_api.client.errors import (
     GoneError,
     NoRouteError,
@@ -51,7 +51,7 @@ def listed(row: PublicResource) -> AccessPolicy:
     """
     if row.port:
         return AccessPolicy(enabled=row.enabled)
-    locks: dict[str, Any] = dict.fromkeys(row.locks, "")
+    credentials: dict[str, Any] = dict.fromkeys(row.credentials, "")
     unlisted = [*MEMBERS, Part.CLIENTS if row.private else Part.LINKS]
     if not row.private:
         unlisted.append(Part.RULES)
@@ -67,8 +67,8 @@ def listed(row: PublicResource) -> AccessPolicy:
         emails=() if row.whitelist else None,
         certificate=row.certificate,
         remembered=_set_of(*unlisted),
-        was_read_without_login=row.sso is False and row.whitelist is False and not locks,
-        **locks,
+        was_read_without_login=row.sso is False and row.whitelist is False and not credentials,
+        **credentials,
     )
 
 
@@ -266,7 +266,7 @@ def _with_shared_policy(reader: Reader, live: Live) -> Live:
     try:
         return _merged_with_shared(reader, live, reader.get(path, POLICY_ACTION))
     except MalformedError as error:
-        why = answers.broken(f"GET {path}", str(error))
+        why = responses.broken(f"GET {path}", str(error))
     except (RejectedError, NoRouteError) as error:
         why = error
     return replace(live, unread=dict.fromkeys(LISTS, why))

@@ -6,11 +6,11 @@ name says which of them is meant, such as `wiki.example.com (blocked)`.
 
 from pic.core.json_values import Raw, integer, sequence, text
 from pic.model.access import Asked
-from pic.model.published import ListedSite, PublicResource, PublicTarget
+from pic.model.published import ListedSite, PublicBackend, PublicResource
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse
 from pic.targets.pangolin_api.client.errors import GoneError
-from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
+from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveBackend
 from pic.targets.pangolin_api.client.reading import Reader, ResourceReader
 
 LIST = "listSiteResources"
@@ -82,7 +82,7 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
         name=name.removesuffix(BLOCKED).removesuffix(BLOCKED_AND_DISABLED),
         host=(text(row.get("alias")) or text(row.get("fullDomain"))).lower(),
         enabled=is_on or name.endswith(BLOCKED),
-        targets=tuple(PublicTarget(ip, port, site.id) for site in sites),
+        targets=tuple(PublicBackend(ip, port, site.id) for site in sites),
         domain_id=text(row.get("domainId")),
         ssl=parse.flag(row, "ssl") is True,
         http=is_http,
@@ -108,11 +108,11 @@ def _as_live(listed: PublicResource, extra_fields: Raw) -> Live:
         BLOCK: listed.blocked,
     }
     common = {"method": listed.scheme, ENABLED: True}
-    targets = tuple(
-        LiveTarget(0, {"ip": it.ip, "port": it.port, **common, "siteId": it.site})
+    backends = tuple(
+        LiveBackend(0, {"ip": it.ip, "port": it.port, **common, "siteId": it.site})
         for it in listed.targets
     )
-    return Live(listed.id, listed.host, fields, targets)
+    return Live(listed.id, listed.host, fields, backends)
 
 
 def _sites(row: Raw) -> tuple[ListedSite, ...]:

@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, text
 from pic.model.resource_id import ResourceId
-from pic.targets.pangolin_api.client import answers, parse, private
+from pic.targets.pangolin_api.client import parse, private, responses
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
@@ -75,7 +75,7 @@ def _create(reader: Reader, body: Raw) -> ResourceId:
         row = reader.request("PUT", path, private.CREATE, new)
         return ResourceId.of_private(parse.number(row, "siteResourceId"))
     except MalformedError as error:
-        raise answers.broken(f"PUT {path}", str(error)) from error
+        raise responses.broken(f"PUT {path}", str(error)) from error
     except NotOfferedError as error:
         if "not included" not in error.quote:
             raise
@@ -232,7 +232,7 @@ def _differences(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield a phrase for each part of a resource that is not as wanted, or could not be read."""
     backends = {
         (integer(it.get("siteId")), text(it.get("ip")), integer(it.get("port")), it.get("method"))
-        for it in (target.fields for target in live.targets)
+        for it in (backend.fields for backend in live.targets)
     }
     parts = {
         "host": (live.host, wanted.host),

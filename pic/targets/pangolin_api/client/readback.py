@@ -4,7 +4,7 @@ That Pangolin has accepted a request says little: several versions store a switc
 the proxy does not read.
 
 A gap is such a difference. It opens if it may admit visitors who were not asked for. A lock is a
-password, a PIN or basic authentication. An empty stamp in `Wanted.locks` asks to remove the lock. A
+password, a PIN or basic authentication. An empty stamp in `Wanted.credentials` asks to remove the lock. A
 shared policy is a set of access settings in Pangolin that several resources use.
 """
 
@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from pic.core import wording
-from pic.model.access import LOCKS, Asked
+from pic.model.access import CREDENTIALS, Asked
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -74,7 +74,7 @@ def beyond_policy(live: Live, wanted: Wanted) -> str:
         "users": wanted.users,
         "whitelist": wanted.emails,
         "rules": wanted.rules,
-        **{LOCKS[name]: stamp for name, stamp in wanted.locks.items()},
+        **{CREDENTIALS[name]: stamp for name, stamp in wanted.credentials.items()},
     }
     asked = [name for name, value in parts.items() if value]
     if live.policy is None or not asked:
@@ -103,8 +103,8 @@ def gaps(
     access += _lock_gaps(live, wanted, ended or {})
     access += _rule_gaps(live, wanted, is_final=is_final)
     if wanted.block and live.flag(BLOCK):
-        access = [Mismatch(gap.text, opens=False) for gap in access]
-    return [gap for gap in (*switches, *access) if gap.opens or is_final]
+        access = [Mismatch(mismatch.text, opens=False) for mismatch in access]
+    return [mismatch for mismatch in (*switches, *access) if mismatch.opens or is_final]
 
 
 def _switch_gaps(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
@@ -136,13 +136,15 @@ def _lock_gaps(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator
 
     A lock gets a new id with each value. So one that still has its id in `ended` was not replaced.
     """
-    for name, stamp in sorted(wanted.locks.items()):
-        if name not in live.locks:
+    for name, stamp in sorted(wanted.credentials.items()):
+        if name not in live.credentials:
             if stamp:
-                yield Mismatch(f"the {LOCKS[name]} is missing", opens=not live.in_force.has_login)
-        elif not stamp or live.locks[name] == ended.get(name):
+                yield Mismatch(
+                    f"the {CREDENTIALS[name]} is missing", opens=not live.in_force.has_login
+                )
+        elif not stamp or live.credentials[name] == ended.get(name):
             yield Mismatch(
-                f"the old {LOCKS[name]} is still in force", opens=wanted.declared.has_login
+                f"the old {CREDENTIALS[name]} is still in force", opens=wanted.declared.has_login
             )
 
 
@@ -155,11 +157,11 @@ def _member_gaps(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
         yield from _list_gaps("role", live.roles, wanted.roles, opens=wanted.sso)
     if wanted.users is not None:
         users = live.users | wanted.users if live.hides_users else live.users
-        for gap in _list_gaps("user", users, wanted.users, opens=wanted.sso):
-            if gap.opens and live.has_inline_policy:
-                yield Mismatch(f"{gap.text} ({_OLD_GRANTS})", opens=True)
+        for mismatch in _list_gaps("user", users, wanted.users, opens=wanted.sso):
+            if mismatch.opens and live.has_inline_policy:
+                yield Mismatch(f"{mismatch.text} ({_OLD_GRANTS})", opens=True)
             else:
-                yield gap
+                yield mismatch
 
 
 def _list_gaps(

@@ -22,8 +22,8 @@ from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model.access import Asked
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
-from pic.targets.pangolin_api.client import answers, openapi, parse
-from pic.targets.pangolin_api.client.connection import Answer, Connection
+from pic.targets.pangolin_api.client import openapi, parse, responses
+from pic.targets.pangolin_api.client.connection import ApiResponse, Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.memo import Memo, Refusals
 from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live, Wanted
@@ -42,19 +42,19 @@ def dialect(connection: Connection) -> openapi.Dialect:
     Raises:
         PangolinError: It is no Pangolin, or too old.
     """
-    answer = connection.send("GET", "/openapi.json")
-    if answer.status == 404 and answer.body is not None:
+    response = connection.send("GET", "/openapi.json")
+    if response.status == 404 and response.body is not None:
         # The server behind the dashboard answers so.
         raise NoRouteError(
             f"{connection.url} is not an Integration API (404), so set"
             f" {wording.setting('pangolinUrl')} to the URL of that API, and not of the dashboard",
             kind=FailureClass.INVALID,
         )
-    if answer.status == 404 and connection.send("GET", "/").body == {"message": "Healthy"}:
+    if response.status == 404 and connection.send("GET", "/").body == {"message": "Healthy"}:
         raise openapi.too_old(connection.url, "it does not serve /v1/openapi.json")
-    if answer.status >= 400 or answer.body is None:
-        answers.data(answer, "GET /openapi.json", "")
-    return openapi.read(answer.body, connection.url)
+    if response.status >= 400 or response.body is None:
+        responses.data(response, "GET /openapi.json", "")
+    return openapi.read(response.body, connection.url)
 
 
 def live_of(row: Raw, request: str) -> Live:
@@ -66,7 +66,7 @@ def live_of(row: Raw, request: str) -> Live:
     try:
         return parse.live(row)
     except MalformedError as error:
-        raise answers.broken(request, str(error)) from error
+        raise responses.broken(request, str(error)) from error
 
 
 def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
@@ -79,7 +79,7 @@ def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
         return live
     listed = {SSO: row.sso, WHITELIST: row.whitelist}
     known = {name: value for name, value in listed.items() if value is not None}
-    return replace(live, fields={**live.fields, **known}, locks=row.lock_ids)
+    return replace(live, fields={**live.fields, **known}, credentials=row.credential_ids)
 
 
 def _by_number(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
@@ -134,12 +134,12 @@ class Reader:
             action: The action of the key that it wants.
             body: Sent as JSON.
         """
-        answer = self.connection.send(method, path, body)
-        return answers.data(answer, f"{method} {path}", action)
+        response = self.connection.send(method, path, body)
+        return responses.data(response, f"{method} {path}", action)
 
     def get(self, path: str, action: str) -> Raw:
         """Return the data of a `GET`."""
-        return self._result(path, lambda: answers.data(self._ask(path), f"GET {path}", action))
+        return self._result(path, lambda: responses.data(self._ask(path), f"GET {path}", action))
 
     def sites(self) -> tuple[Site, ...]:
         """Return every site."""
@@ -170,11 +170,11 @@ class Reader:
 
     def has_root_key(self) -> bool:
         """Say whether the key is one of the whole server, by a request that only those may send."""
-        answer = self._ask("/orgs", {"limit": "1"})
-        if answers.needs_root(answer):
+        response = self._ask("/orgs", {"limit": "1"})
+        if responses.needs_root(response):
             return False
-        if not answers.refuses_route(answer):
-            answers.data(answer, "GET /orgs", "listOrgs")
+        if not responses.refuses_route(response):
+            responses.data(response, "GET /orgs", "listOrgs")
         return True
 
     def resources(self, search: str = "") -> tuple[PublicResource, ...]:
@@ -183,7 +183,7 @@ class Reader:
         Args:
             search: A part of name, niceId or host that they must have; empty returns all.
         """
-        path = f"{self.org_path}/{self.dialect.resource_word}s"
+        path = f"{self.org_path}/{self.dialect.resource_segment}s"
         paging = partial(_by_number, search=search)
         return self.pages(path, "resources", "listResources", parse.listed, paging)
 
@@ -195,7 +195,7 @@ class Reader:
 
     def locks(self, resource: int, host: str) -> Mapping[str, int]:
         """Return the id of each lock of a resource, by one request."""
-        return next((row.lock_ids for row in self.at(host) if row.id == resource), {})
+        return next((row.credential_ids for row in self.at(host) if row.id == resource), {})
 
     def live(self, resource: int, wanted: Asked | None = None) -> Live | None:
         """Read a resource with its targets, and with what `wanted` says of rules and access.
@@ -207,9 +207,9 @@ class Reader:
         """
         try:
             live = self.resource(resource)
-            has_locks = isinstance(wanted, Wanted) and bool(wanted.locks)
+            has_credentials = isinstance(wanted, Wanted) and bool(wanted.credentials)
             is_unknown = None in (live.flag(SSO), live.flag(WHITELIST))
-            if has_locks or is_unknown:
+            if has_credentials or is_unknown:
                 live = as_listed(live, self.at(live.host))
             path = f"{self.path(resource)}/targets"
             live = replace(
@@ -247,7 +247,7 @@ class Reader:
 
     def path(self, resource: int) -> str:
         """Return the path of a resource."""
-        return f"/{self.dialect.resource_word}/{resource}"
+        return f"/{self.dialect.resource_segment}/{resource}"
 
     def with_access(self, live: Live, wanted: Asked) -> Live:
         """Return a resource with those of its rules, roles, users and emails that `wanted` sets.
@@ -321,7 +321,7 @@ class Reader:
         live: Live,
         read_own_route: Callable[[], Sequence[Row]],
         name: str,
-        make: Callable[[Raw], Row],
+        parse_row: Callable[[Raw], Row],
     ) -> Sequence[Row]:
         """Read a list by its own route, or from the inline policy if the key may only do that.
 
@@ -332,45 +332,49 @@ class Reader:
         except RejectedError as error:
             if error.kind is FailureClass.AUTH and live.has_inline_policy:
                 with suppress(RejectedError, NoRouteError):
-                    return self._from_inline_policy(live, name, make)
+                    return self._from_inline_policy(live, name, parse_row)
             raise
 
-    def _from_inline_policy(self, live: Live, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+    def _from_inline_policy(
+        self, live: Live, name: str, parse_row: Callable[[Raw], Row]
+    ) -> list[Row]:
         """Read one list, such as `users`, from the inline policy of a resource."""
         path = f"{self.path(live.id)}/policies"
         policy = self.get(path, POLICY_ACTION).get("defaultPolicy")
-        return self._parse_rows(policy if isinstance(policy, dict) else {}, name, path, make)[0]
+        return self._parse_rows(policy if isinstance(policy, dict) else {}, name, path, parse_row)[
+            0
+        ]
 
-    def _members(self, name: str, action: str, make: Callable[[Raw], Row]) -> tuple[Row, ...]:
+    def _members(self, name: str, action: str, parse_row: Callable[[Raw], Row]) -> tuple[Row, ...]:
         """List roles or users. Before 1.18 they page by offset, and refuse the other form.
 
         To try costs only those versions a request; to ask openapi.json would cost all of them one.
         """
         path = f"{self.org_path}/{name}"
         try:
-            return self.pages(path, name, action, make)
+            return self.pages(path, name, action, parse_row)
         except RejectedError as error:
             if error.kind is not FailureClass.INVALID or "pageSize" not in error.quote:
                 raise
-        return self.pages(path, name, action, make, _by_offset)
+        return self.pages(path, name, action, parse_row, _by_offset)
 
     def pages(
         self,
         path: str,
         name: str,
         action: str,
-        make: Callable[[Raw], Row],
+        parse_row: Callable[[Raw], Row],
         paging: Paging = _by_number,
     ) -> tuple[Row, ...]:
         """Return a whole list that has pages; `name` is its field in the answer."""
 
         def read() -> tuple[Row, ...]:
-            return self._read_pages(path, name, action, make, paging)
+            return self._read_pages(path, name, action, parse_row, paging)
 
         return self._result(path, read)
 
     def _read_pages(
-        self, path: str, name: str, action: str, make: Callable[[Raw], Row], paging: Paging
+        self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row], paging: Paging
     ) -> tuple[Row, ...]:
         """Read all pages of a list, and start over if the rows do not add up to its total."""
         for _ in range(_ATTEMPTS):
@@ -378,9 +382,9 @@ class Reader:
             page = 0
             total = 1
             while len(rows) < total:
-                answer = self._ask(path, paging(page, len(rows)))
-                data = answers.data(answer, f"GET {path}", action)
-                more, total = self._parse_rows(data, name, path, make)
+                response = self._ask(path, paging(page, len(rows)))
+                data = responses.data(response, f"GET {path}", action)
+                more, total = self._parse_rows(data, name, path, parse_row)
                 if not more:
                     break
                 rows += more
@@ -398,25 +402,25 @@ class Reader:
         """Return what `read` returns. A `ResourceReader` overrides this to cache it by its path."""
         return read()
 
-    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
+    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
         return self.connection.send("GET", path, query=query)
 
     def _parse_rows(
-        self, data: Raw, name: str, path: str, make: Callable[[Raw], Row]
+        self, data: Raw, name: str, path: str, parse_row: Callable[[Raw], Row]
     ) -> tuple[list[Row], int]:
         """Return the parsed rows of one answer, and how many rows the list has on all its pages."""
         if not isinstance(data.get(name), list):
-            raise answers.broken(f"GET {path}", f"it has no list {name}")
+            raise responses.broken(f"GET {path}", f"it has no list {name}")
         try:
-            rows = [make(mapping(row, name)) for row in sequence(data.get(name), name)]
+            rows = [parse_row(mapping(row, name)) for row in sequence(data.get(name), name)]
             total = integer(mapping(data.get("pagination"), "pagination").get("total"))
         except (MalformedError, ValueError) as error:
-            raise answers.broken(f"GET {path}", str(error)) from error
+            raise responses.broken(f"GET {path}", str(error)) from error
         return rows, len(rows) if total is None else total
 
-    def rows(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
+    def rows(self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row]) -> list[Row]:
         """Return a list that comes in one answer."""
-        return self._parse_rows(self.get(path, action), name, path, make)[0]
+        return self._parse_rows(self.get(path, action), name, path, parse_row)[0]
 
 
 @dataclass(frozen=True, slots=True)
@@ -440,12 +444,12 @@ class ResourceReader(Reader):
         live: Live,
         read_own_route: Callable[[], Sequence[Row]],
         name: str,
-        make: Callable[[Raw], Row],
+        parse_row: Callable[[Raw], Row],
     ) -> Sequence[Row]:
         """Read a list from the inline policy, which has all lists, or else by its own route."""
         if live.has_inline_policy:
             with suppress(RejectedError, NoRouteError):
-                return self._from_inline_policy(live, name, make)
+                return self._from_inline_policy(live, name, parse_row)
         return read_own_route()
 
     def _result(self, path: str, read: Callable[[], Row], /) -> Row:
@@ -453,5 +457,5 @@ class ResourceReader(Reader):
         memo = self.org_lists if path.startswith(self.org_path) else self.own
         return memo.once(path, read)
 
-    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
+    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
         return self.refusals.answer(path, partial(self.connection.send, "GET", path, query=query))

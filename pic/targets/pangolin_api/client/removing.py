@@ -16,7 +16,7 @@ from pic.targets.pangolin_api.client.client import Client
 _FEW = 2  # so many are looked at one by one
 _MANY = 16  # so many removals do not wait for more
 
-Looks = Mapping[ResourceId, Future[None]]
+Verifications = Mapping[ResourceId, Future[None]]
 
 
 class Removals:
@@ -34,19 +34,19 @@ class Removals:
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
         """
-        look: Future[None] = Future()
+        verification: Future[None] = Future()
         with self._lock:
             self._sending += 1
         try:
             self._client.delete(resource, port)
             with self._lock:
-                self._waiting[resource] = look
+                self._waiting[resource] = verification
         finally:
             # Whoever is the last one looks for all, also if its own delete has failed.
             self._look(self._finish_sending())
-        look.result()
+        verification.result()
 
-    def _finish_sending(self) -> Looks:
+    def _finish_sending(self) -> Verifications:
         """Count one delete as finished, and return the removals that this thread has to verify.
 
         There are none while other deletes are in flight and few removals wait.
@@ -59,21 +59,21 @@ class Removals:
             self._waiting = {}
             return due
 
-    def _look(self, due: Looks) -> None:
+    def _look(self, due: Verifications) -> None:
         """Verify that resources are gone, and give each waiting thread its result or error."""
         try:
             left = self._still_existing(due)
         except Exception as error:  # noqa: BLE001 - each waiting thread raises it, or would wait for ever
-            for look in due.values():
-                look.set_exception(error)
+            for verification in due.values():
+                verification.set_exception(error)
             return
-        for resource, look in due.items():
+        for resource, verification in due.items():
             if resource in left:
-                look.set_exception(_still_there(resource))
+                verification.set_exception(_still_there(resource))
             else:
-                look.set_result(None)
+                verification.set_result(None)
 
-    def _still_existing(self, due: Looks) -> set[ResourceId]:
+    def _still_existing(self, due: Verifications) -> set[ResourceId]:
         """Return ids that Pangolin still has, among them those of `due` that are not gone.
 
         A few resources are asked for one by one. For more, the whole list is cheaper.

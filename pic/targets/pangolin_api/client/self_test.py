@@ -25,13 +25,13 @@ from pic.model.ports import TCP, UDP, Port
 from pic.model.published import BaseDomain, PublicResource
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.targets.pangolin_api.client import (
-    answers,
     naming,
     parse,
     private,
     private_writing,
     readback,
     reading,
+    responses,
 )
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import (
@@ -47,8 +47,8 @@ from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
     SSO,
+    CredentialValue,
     Live,
-    LockValue,
     PangolinRule,
     Wanted,
 )
@@ -69,7 +69,7 @@ PORT_NUMBERS = range(225, 242)
 
 _OPTIONAL = frozenset(
     {ROLES, USERS, WHITELIST, RULES, RESPONSE_HEADERS, PRIVATE, PRIVATE_ROLES, PRIVATE_USERS}
-).union(access.LOCKS.values(), PORTS.values())
+).union(access.CREDENTIALS.values(), PORTS.values())
 _NAME = "pic-self-test"
 _RULES = (
     PangolinRule(1, "ACCEPT", "IP", "192.0.2.1"),
@@ -196,11 +196,11 @@ def _differs(how: str) -> PangolinError:
     return PangolinError(f"Pangolin accepts it, but {how}")
 
 
-def _credentials(lock: str, _stamp: str) -> LockValue:
+def _credentials(credential: str, _stamp: str) -> CredentialValue:
     """Return a random value for a lock, which nobody ever learns."""
-    if lock == "pincode":
-        return LockValue(f"{secrets.randbelow(10**6):06}")
-    return LockValue(secrets.token_urlsafe(), _NAME if lock == "basic_auth" else "")
+    if credential == "pincode":
+        return CredentialValue(f"{secrets.randbelow(10**6):06}")
+    return CredentialValue(secrets.token_urlsafe(), _NAME if credential == "basic_auth" else "")
 
 
 class _TestResource(ABC):
@@ -311,7 +311,7 @@ class _TestResource(ABC):
         live = self._live(wanted)
         problems = [
             readback.unknown(live, wanted),
-            *(gap.text for gap in readback.gaps(live, wanted)),
+            *(mismatch.text for mismatch in readback.gaps(live, wanted)),
             *_header_and_option_gaps(live, wanted),
         ]
         if any(problems):
@@ -319,7 +319,7 @@ class _TestResource(ABC):
         if live.hides_users:
             raise RejectedError(
                 "pic cannot read back which users get in. Tick"
-                f' "{answers.label(reading.POLICY_ACTION)}" for the key',
+                f' "{responses.label(reading.POLICY_ACTION)}" for the key',
                 kind=FailureClass.AUTH,
             )
 
@@ -329,7 +329,7 @@ class _Host(_TestResource):
 
     def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
         wanted = _host_below(domain, _label("self-test", stack_id))
-        super().__init__(client, replace(wanted, credentials=_credentials))
+        super().__init__(client, replace(wanted, read_credential=_credentials))
 
     def features(self) -> Iterator[Result]:
         """Create the host, and yield the result of setting and unsetting each feature on it."""
@@ -344,10 +344,13 @@ class _Host(_TestResource):
         emails = frozenset({f"{_NAME}@example.com", "*@example.org"})
         yield self._try_feature(WHITELIST, {"emails": emails}, {"emails": frozenset()})
         yield self._try_feature(RULES, {"rules": _RULES}, {"rules": _RULES[2:]}, {"rules": ()})
-        for lock, word in access.LOCKS.items():
-            renewed = {"locks": {lock: "second"}, "renewed": frozenset({lock})}
+        for credential, label in access.CREDENTIALS.items():
+            renewed = {"credentials": {credential: "second"}, "renewed": frozenset({credential})}
             yield self._try_feature(
-                word, {"locks": {lock: "first"}}, renewed, {"locks": {lock: ""}}
+                label,
+                {"credentials": {credential: "first"}},
+                renewed,
+                {"credentials": {credential: ""}},
             )
         yield self._try_feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
         yield _tried(RESPONSE_HEADERS, self._response_headers)
@@ -485,7 +488,7 @@ class _Private(_TestResource):
             raise
         label = self._wanted.nice_id
         ours = [it for it in rows if it.host.startswith(f"{label}.")]
-        return [it for it in ours if all(target.ip == NOWHERE for target in it.targets)]
+        return [it for it in ours if all(backend.ip == NOWHERE for backend in it.targets)]
 
 
 def _header_and_option_gaps(live: Live, wanted: Wanted) -> Iterator[str]:

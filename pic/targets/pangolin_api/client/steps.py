@@ -24,7 +24,7 @@ from pic.core.json_values import Raw
 from pic.model.access import header_rows
 from pic.model.backends import Backend
 from pic.model.pass_through import SSO_PROVIDER
-from pic.targets.pangolin_api.client import locks, naming, parse, rules, targets
+from pic.targets.pangolin_api.client import credentials, naming, parse, rules, targets
 from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -51,14 +51,14 @@ class WriteStep:
     Attributes:
         path: The path below the one of the resource, or a whole one if it begins with `/target`.
         action: The action of the key that it wants.
-        lock: The lock that it removes, or without a body sets: no step has a secret.
+        credential: The lock that it removes, or without a body sets: no step has a secret.
     """
 
     method: str
     path: str
     action: str
     body: Raw | None = None
-    lock: str = ""
+    credential: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,7 +102,7 @@ def problems(wanted: Wanted) -> tuple[str, ...]:
         if is_protected:
             return ("a port has no login and no rules, so nothing would protect it",)
         wanted = replace(wanted, targets=tuple(replace(it, method="http") for it in wanted.targets))
-    return tuple(problem for target in wanted.targets for problem in _target_problems(target))
+    return tuple(problem for backend in wanted.targets for problem in _target_problems(backend))
 
 
 def of_port(wanted: Wanted) -> Wanted:
@@ -124,22 +124,22 @@ def of_port(wanted: Wanted) -> Wanted:
     )
 
 
-def _target_problems(target: Backend) -> Iterator[str]:
+def _target_problems(backend: Backend) -> Iterator[str]:
     """Yield each reason why Pangolin would not serve a backend as it is meant."""
-    where = f"target {target.ip}:{target.port}"
-    for name, value in (("path", target.path), ("rewrite path", target.rewrite)):
+    where = f"target {backend.ip}:{backend.port}"
+    for name, value in (("path", backend.path), ("rewrite path", backend.rewrite)):
         if value and "`" in value:
             yield f"{where}: the {name} {value!r} has a backtick, which would end the rule"
-    if _is_ipv6(target.ip):
+    if _is_ipv6(backend.ip):
         yield f"{where}: Pangolin cannot reach an IPv6 address; use a name or an IPv4 address"
-    if target.method not in METHODS:
-        yield f"{where}: the method is {target.method!r}; use one of {', '.join(METHODS)}"
-    if (target.path is None) != (target.match is None):
+    if backend.method not in METHODS:
+        yield f"{where}: the method is {backend.method!r}; use one of {', '.join(METHODS)}"
+    if (backend.path is None) != (backend.match is None):
         yield f"{where}: a path needs a match type, and a match type needs a path"
-    if target.rewrite_type and not target.rewrite:
+    if backend.rewrite_type and not backend.rewrite:
         yield f"{where}: a rewrite type has no effect without a rewrite path"
-    if target.priority is not None and not 1 <= target.priority <= _LAST_PRIORITY:
-        yield f"{where}: the priority {target.priority} is not between 1 and {_LAST_PRIORITY}"
+    if backend.priority is not None and not 1 <= backend.priority <= _LAST_PRIORITY:
+        yield f"{where}: the priority {backend.priority} is not between 1 and {_LAST_PRIORITY}"
 
 
 def _is_ipv6(text: str) -> bool:
@@ -157,7 +157,7 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         PangolinError: This Pangolin does not have a field that is needed.
     """
     rules.check(wanted.rules or (), dialect.matches)
-    change = targets.compare(live.targets, wanted.targets, dialect.target)
+    change = targets.compare(live.targets, wanted.targets, dialect.backend)
     moves = bool(change.creates or change.updates or change.deletes)
     access = _AccessChange(live, wanted, moves=moves)
     neutral = _neutral_fields(live, wanted, dialect)
@@ -179,12 +179,13 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     for body in _update_bodies([*tighten, *loosen]):
         _refuse_unknown_fields(body, dialect.update, "a resource")
     for body in [*change.creates, *(body for _, body in change.updates)]:
-        _refuse_unknown_fields(body, dialect.target, "a target")
+        _refuse_unknown_fields(body, dialect.backend, "a target")
     return Steps(
         tighten=tuple(tighten),
         new=tuple(_new_targets(change)),
         old=tuple(
-            WriteStep("DELETE", f"/target/{target}", "deleteTarget") for target in change.deletes
+            WriteStep("DELETE", f"/target/{backend_id}", "deleteTarget")
+            for backend_id in change.deletes
         ),
         loosen=tuple(loosen),
         wait_for_health=change.wait_for_health,
@@ -217,12 +218,12 @@ def protection(live: Live, wanted: Wanted) -> Raw:
     return fields
 
 
-def _new_targets(change: targets.TargetChanges) -> Iterator[WriteStep]:
+def _new_targets(change: targets.BackendChanges) -> Iterator[WriteStep]:
     """Yield the requests that create targets, and then those that update targets."""
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
-    for target_id, body in change.updates:
-        yield WriteStep("POST", f"/target/{target_id}", "updateTarget", body)
+    for backend_id, body in change.updates:
+        yield WriteStep("POST", f"/target/{backend_id}", "updateTarget", body)
 
 
 def _update_steps(fields: Raw) -> list[WriteStep]:
@@ -387,34 +388,40 @@ class _AccessChange:
         has_sso = _is_on(live, SSO, wanted.sso)
         self._logins_before = _login_switches(sso=has_sso, whitelist=has_whitelist)
         self._logins_after = _login_switches(sso=wanted.sso, whitelist=wants_whitelist)
-        lock_change = locks.compare(live, wanted)
+        credential_change = credentials.compare(live, wanted)
         policy_before = replace(live.in_force, sso=has_sso, emails=() if has_whitelist else None)
         self._had_login = policy_before.has_login
         will_have_login = wanted.declared.filled_from(policy_before).has_login
         staying_logins = self._logins_before & self._logins_after
-        keeps_a_method = bool(staying_logins or lock_change.staying)
+        keeps_a_method = bool(staying_logins or credential_change.staying)
         replaces_login = self._had_login and will_have_login and not keeps_a_method
         gains_or_loses_login = self._had_login != will_have_login
         # In a move, the Secret of one namespace must never stand before the backend of the other.
         is_risky_move = gains_or_loses_login and leaves_a_backend(live, wanted)
-        changes_locks = bool(lock_change.going or lock_change.coming)
-        locks_need_block = changes_locks and (replaces_login or is_risky_move)
+        changes_credentials = bool(credential_change.going or credential_change.coming)
+        credentials_need_block = changes_credentials and (replaces_login or is_risky_move)
         has_leftover_block = live.fields.get("name") == naming.changing(wanted.host)
-        self.needs_block = bool(live.targets) and (locks_need_block or has_leftover_block)
+        self.needs_block = bool(live.targets) and (credentials_need_block or has_leftover_block)
         # The locks that come and go before the targets change; the others do so afterwards.
-        self._locks = lock_change
-        self._early_locks = locks.LockChange(staying=lock_change.staying, going=_NONE, coming=_NONE)
+        self._credentials = credential_change
+        self._early_credentials = credentials.CredentialChange(
+            staying=credential_change.staying, going=_NONE, coming=_NONE
+        )
         if not self._had_login:
             self._logins_between = self._logins_after
-            if not locks_need_block:
-                self._early_locks = lock_change
-        elif locks_need_block or not will_have_login:
+            if not credentials_need_block:
+                self._early_credentials = credential_change
+        elif credentials_need_block or not will_have_login:
             self._logins_between = self._logins_before
         else:
             # A whitelist without emails asks for a login that no visitor has.
             self._logins_between = {WHITELIST} if replaces_login else staying_logins
-            going = lock_change.going if moves else lock_change.going - lock_change.coming
-            self._early_locks = replace(self._early_locks, going=going)
+            going = (
+                credential_change.going
+                if moves
+                else credential_change.going - credential_change.coming
+            )
+            self._early_credentials = replace(self._early_credentials, going=going)
         logins = rules.LoginPhases(
             before=self._had_login, between=self._had_login or will_have_login
         )
@@ -434,7 +441,9 @@ class _AccessChange:
         if self._starts_rules() and self._has_closing_rule():
             fields["applyRules"] = True
         return [
-            *_lock_steps(coming=self._early_locks.coming, going=self._early_locks.going),
+            *_lock_steps(
+                coming=self._early_credentials.coming, going=self._early_credentials.going
+            ),
             *self._rules_closing(),
             *_update_steps(fields),
             *_email_steps(self._live.emails, self._emails_between()),
@@ -480,9 +489,9 @@ class _AccessChange:
 
     def _late_locks(self) -> list[WriteStep]:
         """Return the requests for the changes of locks that `tighten` has not made."""
-        coming = self._locks.coming - self._early_locks.coming
+        coming = self._credentials.coming - self._early_credentials.coming
         # To set a lock replaces its old value, so a lock that comes needs no removal.
-        going = self._locks.going - self._early_locks.going - self._locks.coming
+        going = self._credentials.going - self._early_credentials.going - self._credentials.coming
         return _lock_steps(coming, going)
 
     # Emails. Pangolin accepts them only while the whitelist is on, and keeps them while it is off.
@@ -575,15 +584,15 @@ def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
     def step(name: str, body: Raw | None) -> WriteStep:
         return WriteStep(
             method="POST",
-            path=locks.ROUTES[name].path,
-            action=locks.ROUTES[name].action,
+            path=credentials.ROUTES[name].path,
+            action=credentials.ROUTES[name].action,
             body=body,
-            lock=name,
+            credential=name,
         )
 
     return [
         *(step(name, None) for name in sorted(coming)),
-        *(step(name, locks.body(name, None)) for name in sorted(going)),
+        *(step(name, credentials.body(name, None)) for name in sorted(going)),
     ]
 
 

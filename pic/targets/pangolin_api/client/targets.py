@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from pic.core.json_values import Raw, integer, text
 from pic.model import backends
 from pic.model.backends import CHECK_UNKNOWN, Backend, HealthCheck
-from pic.targets.pangolin_api.client.model import LiveTarget
+from pic.targets.pangolin_api.client.model import LiveBackend
 
 DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
 DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check without one
@@ -23,7 +23,7 @@ _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
 
 @dataclass(frozen=True, slots=True)
-class TargetChanges:
+class BackendChanges:
     """What has to be done, in this order.
 
     Attributes:
@@ -41,8 +41,8 @@ class TargetChanges:
 
 
 def compare(
-    live: Sequence[LiveTarget], wanted: Sequence[Backend], fields: frozenset[str]
-) -> TargetChanges:
+    live: Sequence[LiveBackend], wanted: Sequence[Backend], fields: frozenset[str]
+) -> BackendChanges:
     """Return the changes from live targets to wanted ones.
 
     A target whose address or path differs is another target: the new one comes before the old one
@@ -57,8 +57,8 @@ def compare(
     has_checks = False
     creates: list[Raw] = []
     updates: list[tuple[int, Raw]] = []
-    for target in dict.fromkeys(wanted):
-        body = _body(target)
+    for backend in dict.fromkeys(wanted):
+        body = _body(backend)
         match = next((row for row in unmatched if _can_update_in_place(row.fields, body)), None)
         live_fields: Raw = match.fields if match else {}
         # A body that does not mention the check leaves the live one as it is.
@@ -69,13 +69,13 @@ def compare(
             creates.append(body)
             continue
         unmatched.remove(match)
-        if _has_check(match.fields, target.health):
-            body = _body(replace(target, health=None))
+        if _has_check(match.fields, backend.health):
+            body = _body(replace(backend, health=None))
         if any(_value(match.fields, name) != (value or None) for name, value in body.items()):
             kept = {name: match.fields[name] for name in fields & match.fields.keys()}
             updates.append((match.id, {**kept, **body}))
     deletes = tuple(row.id for row in unmatched)
-    return TargetChanges(
+    return BackendChanges(
         creates=tuple(creates),
         updates=tuple(updates),
         deletes=deletes,
@@ -188,23 +188,23 @@ def vital_parts(fields: Raw) -> list[str]:
     return [part for part, has_it in parts.items() if has_it]
 
 
-def _health_fields(target: Backend, health: HealthCheck) -> Raw:
+def _health_fields(backend: Backend, health: HealthCheck) -> Raw:
     """Return the fields of a request that set the health check of a target, or switch it off."""
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
     status = {} if health.status is None else {"hcStatus": health.status or None}
-    port = health.port or target.port
+    port = health.port or backend.port
     if health.mode == "tcp":
         mode = "tcp"
     else:
-        mode = _check_mode(target.method, on_own_port=port == target.port)
+        mode = _check_mode(backend.method, on_own_port=port == backend.port)
     return {
         "hcEnabled": True,
         "hcPath": None if health.mode == "tcp" else health.path,
         "hcPort": port,
-        "hcHostname": target.ip,
-        "hcScheme": "https" if target.method == "https" else "http",
+        "hcHostname": backend.ip,
+        "hcScheme": "https" if backend.method == "https" else "http",
         "hcMode": mode,
         "hcMethod": "GET",
         **interval,
@@ -230,10 +230,10 @@ def _is_tcp_check(fields: Raw) -> bool:
     return fields.get("hcMode") == "tcp" and not (mode == "tcp" and fields.get("hcPath"))
 
 
-def are_in_pool(targets: Iterable[Raw]) -> bool:
+def are_in_pool(backend_rows: Iterable[Raw]) -> bool:
     """Say whether the proxy may use each backend on one site at least; another may be offline."""
     usable: dict[tuple[object, ...], bool] = {}
-    for fields in targets:
+    for fields in backend_rows:
         is_out = bool(fields.get("hcEnabled")) and fields.get("hcHealth") == "unhealthy"
         backend = _key({**fields, "siteId": None})
         usable[backend] = usable.get(backend, False) or not is_out

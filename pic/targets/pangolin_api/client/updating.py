@@ -22,12 +22,12 @@ from pic.core.json_values import Raw
 from pic.model.policy import is_bypassed
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import (
-    answers,
+    credentials,
     lag,
-    locks,
     naming,
     readback,
     reading,
+    responses,
     steps,
     targets,
 )
@@ -47,8 +47,8 @@ from pic.targets.pangolin_api.client.model import (
     POLICY,
     SSO,
     WHITELIST,
+    CredentialValue,
     Live,
-    LockValue,
     Wanted,
 )
 from pic.targets.pangolin_api.client.steps import Steps, WriteStep
@@ -99,12 +99,12 @@ class ResourceUpdate:
         self._has_sent_block_field = False  # to block the host, or to lift a block
         self._access_pause = 0.0  # seconds until the proxy has the access that was sent
         self._route_pause = 0.0  # seconds until the proxy has the targets that were sent
-        self._credentials: dict[str, LockValue] = {}
-        self._old_lock_ids: dict[str, int] = {}  # of the locks that were replaced or removed
+        self._credential_values: dict[str, CredentialValue] = {}
+        self._old_credential_ids: dict[str, int] = {}  # of the locks that were replaced or removed
         self._has_temporary_block = False  # pic blocks the host while its login changes
-        self._is_lock_refused = False  # the only request for a lock was answered with 403
+        self._is_credential_refused = False  # the only request for a lock was answered with 403
         self._original = live  # `_live` is read again for each further attempt
-        self._locks_sent = 0
+        self._credentials_sent = 0
 
     def run(self, earlier: lag.Lag) -> lag.Lag:
         """Send what differs, and return how far the proxy lags behind then.
@@ -146,14 +146,15 @@ class ResourceUpdate:
         wanted = self._wanted
         # A host that loses any other way in must not be opened with it again.
         is_rotation = (
-            original.locks
-            and original.locks.keys() == {name for name, stamp in wanted.locks.items() if stamp}
+            original.credentials
+            and original.credentials.keys()
+            == {name for name, stamp in wanted.credentials.items() if stamp}
             and bool(original.flag(SSO)) == wanted.sso
             and not steps.leaves_a_backend(original, wanted)
         )
-        if self._is_lock_refused and is_rotation and not original.flag(BLOCK):
+        if self._is_credential_refused and is_rotation and not original.flag(BLOCK):
             with contextlib.suppress(PangolinError):
-                if self._reader.locks(original.id, wanted.host) == original.locks:
+                if self._reader.locks(original.id, wanted.host) == original.credentials:
                     self._send_update({BLOCK: False, "name": wanted.host})
                     if self._reader.resource(original.id).flag(BLOCK) is False:
                         return "The host keeps its old login"
@@ -195,12 +196,12 @@ class ResourceUpdate:
 
     def _read_credentials(self, change: Steps) -> None:
         """Get the values of locks before anything is sent: without one, all stays as it is."""
-        read_value = self._wanted.credentials
-        names = {step.lock for step in change.all if step.lock and step.body is None}
-        for name in sorted(names - self._credentials.keys()):
+        read_value = self._wanted.read_credential
+        names = {step.credential for step in change.all if step.credential and step.body is None}
+        for name in sorted(names - self._credential_values.keys()):
             if read_value is None:
                 raise invalid(f"pic has no value for the {name}")
-            self._credentials[name] = read_value(name, self._wanted.locks[name])
+            self._credential_values[name] = read_value(name, self._wanted.credentials[name])
 
     def _wanted_outside_policy(self) -> Wanted:
         """Return what is wanted, without what a shared policy decides."""
@@ -208,7 +209,7 @@ class ResourceUpdate:
             return self._wanted
         sso = bool(self._live.flag(SSO))
         return replace(
-            self._wanted, sso=sso, locks={}, rules=None, roles=None, users=None, emails=None
+            self._wanted, sso=sso, credentials={}, rules=None, roles=None, users=None, emails=None
         )
 
     def _send(self, change: Steps) -> None:
@@ -275,11 +276,11 @@ class ResourceUpdate:
             if step.action == "updateResource":
                 self._send_update(step.body or {})
                 continue
-            if step.lock:
+            if step.credential:
                 self._send_lock(step)
                 continue
-            is_target = step.path.startswith("/target/")
-            path = step.path if is_target else f"{self._reader.path(self._live.id)}{step.path}"
+            is_backend = step.path.startswith("/target/")
+            path = step.path if is_backend else f"{self._reader.path(self._live.id)}{step.path}"
             try:
                 self._reader.request(step.method, path, step.action, step.body)
             except GoneError:
@@ -289,16 +290,16 @@ class ResourceUpdate:
 
     def _send_lock(self, step: WriteStep) -> None:
         """Set or remove a lock. No error quotes Pangolin's answer, which may echo the secret."""
-        name = step.lock
+        name = step.credential
         path = f"{self._reader.path(self._live.id)}{step.path}"
-        body = step.body or locks.body(name, self._credentials[name])
-        self._locks_sent += 1
-        answer = self._reader.connection.send(step.method, path, body)
+        body = step.body or credentials.body(name, self._credential_values[name])
+        self._credentials_sent += 1
+        response = self._reader.connection.send(step.method, path, body)
         # After any other answer Pangolin may still be at work on the lock.
-        self._is_lock_refused = answer.status == 403 and self._locks_sent == 1
-        answers.data(answers.without_message(answer), f"{step.method} {path}", step.action)
-        if name in self._live.locks:
-            self._old_lock_ids[name] = self._live.locks[name]
+        self._is_credential_refused = response.status == 403 and self._credentials_sent == 1
+        responses.data(responses.without_message(response), f"{step.method} {path}", step.action)
+        if name in self._live.credentials:
+            self._old_credential_ids[name] = self._live.credentials[name]
         if step.body is None:
             # Another attempt must not end the sessions once more.
             self._wanted = replace(self._wanted, renewed=self._wanted.renewed - {name})
@@ -332,9 +333,9 @@ class ResourceUpdate:
         live = self._in_force(wanted)
         for error in live.unread.values():
             raise error
-        gaps = readback.gaps(live, wanted, self._old_lock_ids, is_final=is_final)
-        if gaps:
-            raise self._not_in_force(gaps)
+        mismatches = readback.gaps(live, wanted, self._old_credential_ids, is_final=is_final)
+        if mismatches:
+            raise self._not_in_force(mismatches)
         self._is_unconfirmed = self._is_new = False
 
     def _in_force(self, wanted: Wanted) -> Live:
@@ -354,7 +355,7 @@ class ResourceUpdate:
         )
         if row and not needs_details and row.sso is not None:
             fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
-            return Live(resource_id, row.host, fields, locks=row.lock_ids)
+            return Live(resource_id, row.host, fields, credentials=row.credential_ids)
         live = reading.as_listed(self._reader.resource(resource_id), rows)
         return self._reader.with_access(live, wanted)
 
@@ -370,17 +371,17 @@ class ResourceUpdate:
             return self._reader.at(found.host)
         return rows
 
-    def _not_in_force(self, gaps: Sequence[readback.Mismatch]) -> NotInForceError:
+    def _not_in_force(self, mismatches: Sequence[readback.Mismatch]) -> NotInForceError:
         """Return the error for a failed read-back, after switching off a host that is too open."""
         if not self._live.targets:
-            fate = "It is not published"
-        elif any(gap.opens for gap in gaps):
-            fate = self._switch_off()
+            outcome = "It is not published"
+        elif any(mismatch.opens for mismatch in mismatches):
+            outcome = self._switch_off()
         else:
-            fate = "The host is not more open than you asked for"
-        texts = ", ".join(gap.text for gap in gaps)
+            outcome = "The host is not more open than you asked for"
+        texts = ", ".join(mismatch.text for mismatch in mismatches)
         return NotInForceError(
-            f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run"
+            f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {outcome}. Run"
             f" {wording.command('doctor')} --self-test",
             texts,
         )
@@ -443,7 +444,7 @@ class ResourceUpdate:
         with contextlib.suppress(PangolinError):
             # The login may have arrived in spite of the error.
             rows = (row for row in self._listed_rows() if row.id == live.id)
-            if not live.in_force.has_login and any(row.locks for row in rows):
+            if not live.in_force.has_login and any(row.credentials for row in rows):
                 return ""
         with contextlib.suppress(PangolinError):
             self._send_update({BLOCK: True, "name": naming.changing(wanted.host)})

@@ -33,7 +33,7 @@ _NO_HTTPS = "HTTPS stays switched off, which pic status reports as an error"
 class _Change(NamedTuple):
     """Something that pic would store differently. Only a noticeable one makes a host unequal."""
 
-    words: str
+    text: str
     is_noticeable: bool = True
 
 
@@ -82,9 +82,9 @@ class Trial:
             )
         all_changes = [*self._target_changes(live, planned), *_option_changes(live, planned)]
         _check_access(live.policy, planned)
-        differences = [it.words for it in all_changes if it.is_noticeable]
+        differences = [it.text for it in all_changes if it.is_noticeable]
         differences += [f"it loses {it}" for it in planned.losses]
-        unnoticeable = [it.words for it in all_changes if not it.is_noticeable]
+        unnoticeable = [it.text for it in all_changes if not it.is_noticeable]
         detail = self._published.detail(live.pangolin_id)
         if detail and "ssl" in detail.forwarding:
             warnings = [*warnings, _NO_HTTPS]
@@ -103,19 +103,19 @@ class Trial:
         """Yield how each target would change, or raise a `CannotMoveError`."""
         old, new = self._old_and_new_targets(live, planned)
         self._check_reach(old, new, planned)
-        for target in old:
-            successor = self._successor(target, new, planned)
-            self._check_health(target, successor, live)
-            yield from map(_Change, routers.differences(target, successor))
-            if successor.health and successor.health.enabled and not target.health:
-                yield _Change(f"{target.ip}:{target.port} gets a health check")
-            if target.rewrite_type and not target.rewrite:
-                words = (
-                    f"the idle {target.rewrite_type} of {target.path} goes, which has no new path"
+        for backend in old:
+            successor = self._successor(backend, new, planned)
+            self._check_health(backend, successor, live)
+            yield from map(_Change, routers.differences(backend, successor))
+            if successor.health and successor.health.enabled and not backend.health:
+                yield _Change(f"{backend.ip}:{backend.port} gets a health check")
+            if backend.rewrite_type and not backend.rewrite:
+                text = (
+                    f"the idle {backend.rewrite_type} of {backend.path} goes, which has no new path"
                 )
-                yield _Change(words, is_noticeable=False)
-            if successor.ip != target.ip:
-                yield _Change(f"{target.ip} becomes {successor.ip}", is_noticeable=False)
+                yield _Change(text, is_noticeable=False)
+            if successor.ip != backend.ip:
+                yield _Change(f"{backend.ip} becomes {successor.ip}", is_noticeable=False)
 
     def _old_and_new_targets(
         self, live: LiveResource, planned: Resource
@@ -126,10 +126,10 @@ class Trial:
         placed = sites.placed(self._published, planned, live.pangolin_id) or ()
         return old, [replace(it, site=site) for site, it in placed]
 
-    def _routes(self, targets: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
+    def _routes(self, backends: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
         """Return which paths the targets send to which backends, however an address is spelt."""
         return reached.of_targets(
-            targets, self._snapshot, self._cluster_sites, planned.port, by_scheme=True
+            backends, self._snapshot, self._cluster_sites, planned.port, by_scheme=True
         )
 
     def _check_reach(
@@ -148,37 +148,37 @@ class Trial:
         if {it.site for it in old} != {it.site for it in new}:
             raise CannotMoveError("pic would reach its backend through another site")
 
-    def _successor(self, target: Backend, new: Sequence[Backend], planned: Resource) -> Backend:
+    def _successor(self, backend: Backend, new: Sequence[Backend], planned: Resource) -> Backend:
         """Return the planned target with the same site, scheme, backend and path."""
         # Both sides get the same priority, so that a difference in priority does not count.
         for candidate in new:
             after = self._routes([replace(candidate, priority=1)], planned)
-            before = reached.as_meant(self._routes([replace(target, priority=1)], planned), after)
-            if before == after and _connection(candidate) == _connection(target):
+            before = reached.as_meant(self._routes([replace(backend, priority=1)], planned), after)
+            if before == after and _connection(candidate) == _connection(backend):
                 return candidate
         raise CannotMoveError(
-            f"no Ingress can describe its target {target.ip}:{target.port} for {target.path or '/'}"
+            f"no Ingress can describe its target {backend.ip}:{backend.port} for {backend.path or '/'}"
         )
 
-    def _check_health(self, target: Backend, successor: Backend, live: LiveResource) -> None:
+    def _check_health(self, backend: Backend, successor: Backend, live: LiveResource) -> None:
         """Raise a `CannotMoveError` if a health check would lose a part that it may need.
 
         A vital part is one that no annotation can express, and without which the check may fail.
         """
         detail = self._published.detail(live.pangolin_id)
-        key = (target.ip, target.port, target.path)
+        key = (backend.ip, backend.port, backend.path)
         vital_parts = detail.vital_checks.get(key) if detail else None
         # Pangolin keeps a target, and so its check, only while its address and its path stay.
-        old_route = (target.ip, target.path, target.match)
+        old_route = (backend.ip, backend.path, backend.match)
         stays = old_route == (successor.ip, successor.path, successor.match)
-        is_untouched = successor.health is None or successor.health.is_met_by(target.health)
+        is_untouched = successor.health is None or successor.health.is_met_by(backend.health)
         if not vital_parts or (stays and is_untouched):
             return
         advice = "Simplify the check in the dashboard"
-        if target.ip != successor.ip:
+        if backend.ip != successor.ip:
             advice += f", or give the target and its check the address {successor.ip} there"
         raise CannotMoveError(
-            f"the health check of {target.ip}:{target.port} would lose its"
+            f"the health check of {backend.ip}:{backend.port} would lose its"
             f" {enumerated(vital_parts)}, and a check that fails takes the host down. {advice}"
         )
 
@@ -210,5 +210,5 @@ def _listed(routes: Iterable[reach.PathRoute]) -> str:
     return ", ".join(f"{it.match.path} to {it.backend}" for it in routes)
 
 
-def _connection(target: Backend) -> tuple[int, int, str]:
-    return target.site, target.port, target.method or "http"
+def _connection(backend: Backend) -> tuple[int, int, str]:
+    return backend.site, backend.port, backend.method or "http"

@@ -8,7 +8,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from pic.core.text import enumerated
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.notices import Ref
 from pic.model.policy import AccessPolicy
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
@@ -23,7 +23,7 @@ def name_login(policy: AccessPolicy) -> str:
     """Return words such as "password and PIN"; empty without a login, or with one in code."""
     if policy.sso or policy.emails:
         return ""
-    methods = [LOCKS[lock] for lock in policy.locks]
+    methods = [CREDENTIALS[credential] for credential in policy.credentials]
     if policy.emails is not None:
         methods.append("empty whitelist")
     if policy.certificate:

@@ -27,7 +27,7 @@ class Destination:
     """Where the requests for one resource go.
 
     Attributes:
-        targets: Its enabled targets, once for each site.
+        backends: Its enabled targets, once for each site.
         endpoints: The Service at each address and port of the targets that is one.
         outside_sites: Those of its sites that are not known to resolve the cluster's names.
         site_titles: What a manifest calls each of its sites, by the site's reference.
@@ -37,7 +37,7 @@ class Destination:
         is_gone: Whether it leads only to Services that do not exist.
     """
 
-    targets: Sequence[Backend]
+    backends: Sequence[Backend]
     endpoints: Mapping[tuple[str, int], ServiceAndPort]
     outside_sites: Sequence[Site]
     site_titles: Mapping[str, str]
@@ -46,9 +46,9 @@ class Destination:
     lines: Sequence[str]
     is_gone: bool
 
-    def endpoint(self, target: Backend) -> ServiceAndPort | None:
+    def endpoint(self, backend: Backend) -> ServiceAndPort | None:
         """Return the Service of a target; None if its address has to stay as it is."""
-        return self.endpoints.get((target.ip, target.port))
+        return self.endpoints.get((backend.ip, backend.port))
 
 
 class Destinations:
@@ -69,42 +69,42 @@ class Destinations:
         self._settings = settings
         self._services = snapshot.services_by_key()
         self._virtual_hosts = VirtualHosts(snapshot, settings)
-        with_targets = replace(snapshot, published=published)
+        with_backends = replace(snapshot, published=published)
         named = (*settings.cluster_sites, *named_sites)
-        self.sites = cluster_addresses.resolving_sites(with_targets, named)
+        self.sites = cluster_addresses.resolving_sites(with_backends, named)
 
     def of(self, row: PublicResource) -> Destination:
         """Return where the requests for a resource go, through a proxy if there is one."""
         detail = self._published.detail(row.id)
-        targets = [replace(it, site=site) for site, it in sites.in_force((detail or row).targets)]
+        backends = [replace(it, site=site) for site, it in sites.in_force((detail or row).targets)]
         # pic gives each site of a host the same targets, so all of them must resolve a name.
-        outside_addresses = {it.ip for it in targets if it.site not in self.sites}
+        outside_addresses = {it.ip for it in backends if it.site not in self.sites}
         endpoints = {}
-        for target in targets:
-            endpoint = cluster_addresses.endpoint_of(target, self._services.values(), row.port)
+        for backend in backends:
+            endpoint = cluster_addresses.endpoint_of(backend, self._services.values(), row.port)
             # pic writes a full name for the Service of an Ingress, wherever the site runs.
-            is_from_ingress = row.is_of_pic and cluster_addresses.named_service(target.ip)
-            if endpoint and (is_from_ingress or target.ip not in outside_addresses):
-                endpoints[target.ip, target.port] = endpoint
-        lines = [self._report_line(it, endpoints.get((it.ip, it.port))) for it in targets]
+            is_from_ingress = row.is_of_pic and cluster_addresses.named_service(backend.ip)
+            if endpoint and (is_from_ingress or backend.ip not in outside_addresses):
+                endpoints[backend.ip, backend.port] = endpoint
+        lines = [self._report_line(it, endpoints.get((it.ip, it.port))) for it in backends]
         # The Services that answer in the end; None for a backend that does not name a Service.
         final_services = [
             None if it.ip in outside_addresses else cluster_addresses.named_service(it.ip)
-            for it in targets
+            for it in backends
         ]
 
         # A proxy finds its routes by the Host header.
         host_header = detail.access.pass_through.get(HOST_HEADER) if detail else None
         host = str(host_header or row.host)
-        planned = [self._as_planned(it, endpoints.get((it.ip, it.port))) for it in targets]
+        planned = [self._as_planned(it, endpoints.get((it.ip, it.port))) for it in backends]
         spec = Spec(targets=tuple(planned))
         as_live = LiveResource(namespace="", name="", uid="", host=host, spec=spec)
         virtual_host = self._virtual_hosts.at(as_live)
         served = virtual_host.served if virtual_host else ()
         routes = [route for it in served for route in it.routes if route.host == host]
-        behind_proxy = [(it, backend) for it in routes for backend in it.rule.backends]
-        for route, backend in behind_proxy:
-            title = f"{backend.kind} {backend.namespace}/{backend.name}"
+        behind_proxy = [(it, route_backend) for it in routes for route_backend in it.rule.backends]
+        for route, route_backend in behind_proxy:
+            title = f"{route_backend.kind} {route_backend.namespace}/{route_backend.name}"
             lines.append(f"then {route.about.title}: {', '.join(route.shown)} → {title}")
         if behind_proxy:
             final_services = [
@@ -112,10 +112,10 @@ class Destinations:
                 for _, it in behind_proxy
             ]
 
-        used_site_ids = {it.site for it in targets}
+        used_site_ids = {it.site for it in backends}
         own_sites = [it for it in self._published.sites if it.id in used_site_ids]
         return Destination(
-            targets=targets,
+            backends=backends,
             endpoints=endpoints,
             outside_sites=[it for it in own_sites if it.id not in self.sites],
             site_titles={
@@ -133,25 +133,25 @@ class Destinations:
         is_read = not self._settings.namespaces or namespace in self._settings.namespaces
         return is_read and key not in self._services
 
-    def _report_line(self, target: Backend, endpoint: ServiceAndPort | None) -> str:
+    def _report_line(self, backend: Backend, endpoint: ServiceAndPort | None) -> str:
         """Return a line such as `/api → Service shop/web:80 at site home`."""
-        backend = target.ip
+        address = backend.ip
         if endpoint:
-            backend = f"Service {endpoint.service.namespace}/{endpoint.service.name}"
-        port = f":{target.port}" if target.port else ""
-        site = site_title(self._published, target.site)
-        return f"{target.path or ''} → {backend}{port} at site {site}".strip()
+            address = f"Service {endpoint.service.namespace}/{endpoint.service.name}"
+        port = f":{backend.port}" if backend.port else ""
+        site = site_title(self._published, backend.site)
+        return f"{backend.path or ''} → {address}{port} at site {site}".strip()
 
-    def _as_planned(self, target: Backend, endpoint: ServiceAndPort | None) -> Backend:
+    def _as_planned(self, backend: Backend, endpoint: ServiceAndPort | None) -> Backend:
         """Return a target with its Service's full name as the address; empty without a Service.
 
         pic recognises a proxy by that form of the address.
         """
         if endpoint is None:
-            return replace(target, ip="")
+            return replace(backend, ip="")
         service = endpoint.service
         address = f"{service.name}.{service.namespace}.svc.{self._settings.cluster_domain}"
-        return replace(target, ip=address)
+        return replace(backend, ip=address)
 
 
 def site_title(published: Published, number: int) -> str:

@@ -94,7 +94,7 @@ def read(
         resources=tuple(it for it in rows if it.id in readings),
         readings=readings,
         members=members,
-        resource_word=reader.dialect.resource_word,
+        resource_segment=reader.dialect.resource_segment,
         private_asked=True,
         response_headers=reader.dialect.response_headers,
     )

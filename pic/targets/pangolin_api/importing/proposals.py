@@ -30,7 +30,7 @@ from pic.planning.hosts.proxies.proxy_service import unreserved
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
 from pic.settings import addresses
-from pic.settings.fields import ControllerEntry, GatewayEntry, GatewayTarget
+from pic.settings.fields import ControllerEntry, GatewayDestination, GatewayEntry
 from pic.settings.kinds import NAMESPACE
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.importing import target_annotations
@@ -89,10 +89,10 @@ class ProposedMove:
                 )
 
 
-class _ServiceTarget(NamedTuple):
+class _ServiceBackend(NamedTuple):
     """A target, with the Service and the port by which an object names it."""
 
-    target: Backend
+    backend: Backend
     service: Service
     port: int
 
@@ -105,13 +105,13 @@ def propose(
     Raises:
         CannotMoveError: No object of the cluster could describe it.
     """
-    targets = live.spec.targets
+    backends = live.spec.targets
     tunnel = live.spec.tunnel
-    if not targets:
+    if not backends:
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
-    matches = [reached.match_of(it) for it in targets]
+    matches = [reached.match_of(it) for it in backends]
     if len(set(matches)) < len(matches):
         raise CannotMoveError(
             "it has several targets for one path, and pic can give a path only one. Keep one of"
@@ -125,7 +125,7 @@ def propose(
     )
     # A plain address means something only at its site. So its tunnel is named, whatever the stack's
     # default will be.
-    keeps_address = not all(map(destination.endpoint, targets))
+    keeps_address = not all(map(destination.endpoint, backends))
     if keeps_address or has_own_tunnel or tunnel.name != settings.default_tunnel:
         values["tunnel-name"] = join_names(
             [destination.site_titles.get(site, site) for site in tunnel.sites], ", "
@@ -160,14 +160,14 @@ def _propose_direct(
     Service gets an ExternalName Service first.
     """
     namespace = _namespace(destination, settings, external)
-    service_targets: list[_ServiceTarget] = []
+    service_backends: list[_ServiceBackend] = []
     new_services: dict[Ref, Edit] = {}
     needed_addresses = []
-    for target in live.spec.targets:
-        if endpoint := destination.endpoint(target):
-            service_targets.append(_ServiceTarget(target, *endpoint))
+    for backend in live.spec.targets:
+        if endpoint := destination.endpoint(backend):
+            service_backends.append(_ServiceBackend(backend, *endpoint))
             continue
-        address = _external_name(target)
+        address = _external_name(backend)
         # The annotations of a port say its site, so each port needs a Service of its own.
         about = external.name(
             namespace, subject=live.host if live.port else address, address=address
@@ -175,25 +175,27 @@ def _propose_direct(
         new_services[about] = Edit(
             about, annotations={}, spec={"type": "ExternalName", "externalName": address}
         )
-        service_targets.append(_ServiceTarget(target, Service(namespace, about.name), target.port))
+        service_backends.append(
+            _ServiceBackend(backend, Service(namespace, about.name), backend.port)
+        )
         # `pic:addressPolicy` must allow an IP address, and a name unless all names are allowed.
         if addresses.is_ipv4(address) or not settings.allow_external_name:
-            check_port = target.health.port if target.health else None
-            ports = (target.port, check_port)
+            check_port = backend.health.port if backend.health else None
+            ports = (backend.port, check_port)
             needed_addresses += [(namespace, f"{address}:{it}") for it in ports if it]
 
     edits = []
     if external.is_new and namespace == external.namespace:
         edits.append(Edit(Ref(NAMESPACE, "", namespace), annotations={}, spec={}))
     if port := live.port:
-        about = Ref(names.SERVICE, namespace, service_targets[0].service.name)
-        port_annotation = {f"{port.protocol}-ports": f"{port.number}:{service_targets[0].port}"}
+        about = Ref(names.SERVICE, namespace, service_backends[0].service.name)
+        port_annotation = {f"{port.protocol}-ports": f"{port.number}:{service_backends[0].port}"}
         spec = new_services[about].spec if about in new_services else None
         edits.append(Edit(about, _annotations({**values, **port_annotation}), spec))
     else:
         edits += new_services.values()
         host_values = {**values, **_host_annotations(live)}
-        edits += _new_ingresses(live, service_targets, host_values, settings)
+        edits += _new_ingresses(live, service_backends, host_values, settings)
     return ProposedMove(live.host, edits, addresses=needed_addresses)
 
 
@@ -212,14 +214,14 @@ def _namespace(destination: Destination, settings: Settings, external: ExternalS
     return external.namespace
 
 
-def _external_name(target: Backend) -> str:
+def _external_name(backend: Backend) -> str:
     """Return the address of a target as the `externalName` of a Service."""
     try:
-        return addresses.normalise(target.ip)
+        return addresses.normalise(backend.ip)
     except names.UnusableHostError as error:
-        why = "it is an IPv6 address" if ":" in target.ip else error
+        why = "it is an IPv6 address" if ":" in backend.ip else error
         raise CannotMoveError(
-            f"no Service can lead to {target.ip}, because {why}. Give the target an IPv4 address"
+            f"no Service can lead to {backend.ip}, because {why}. Give the target an IPv4 address"
             " or another name"
         ) from error
 
@@ -277,7 +279,7 @@ def _propose_behind_proxy(
         entry = GatewayEntry(
             gateway=str(gateway),
             tunnel="",
-            target=GatewayTarget.GATEWAY,
+            target=GatewayDestination.GATEWAY,
             service=proxy_service,
             scheme=scheme,
         )
@@ -312,7 +314,7 @@ def _can_annotate(source: Ingress, host: str, class_name: str) -> bool:
 
 def _proxy_service(destination: Destination) -> str:
     """Return the Service of a host's proxy as the settings name it, such as `edge/traefik:443`."""
-    endpoints = [destination.endpoint(it) for it in destination.targets]
+    endpoints = [destination.endpoint(it) for it in destination.backends]
     endpoint = endpoints[0]
     if endpoint is None or any(it != endpoint for it in endpoints):
         raise CannotMoveError("it leads to a proxy and elsewhere, and a proxy gets the whole host")
@@ -321,20 +323,20 @@ def _proxy_service(destination: Destination) -> str:
 
 def _new_ingresses(
     live: LiveResource,
-    service_targets: Iterable[_ServiceTarget],
+    service_backends: Iterable[_ServiceBackend],
     values: Values,
     settings: Settings,
 ) -> Iterator[Edit]:
     """Yield one Ingress, or several if the targets differ in what an annotation sets."""
     paths_by_annotations: dict[tuple[tuple[str, str], ...], list[Raw]] = {}
     namespace = ""
-    for target, service, port in service_targets:
+    for backend, service, port in service_backends:
         namespace = service.namespace
-        path, path_type = target_annotations.path_of(target)
-        target_values = target_annotations.of(target, service, settings)
-        backend = {"service": {"name": service.name, "port": {"number": port}}}
-        row = {"path": path, "pathType": path_type, "backend": backend}
-        annotations = _annotations({**values, **target_values})
+        path, path_type = target_annotations.path_of(backend)
+        backend_values = target_annotations.of(backend, service, settings)
+        ingress_backend = {"service": {"name": service.name, "port": {"number": port}}}
+        row = {"path": path, "pathType": path_type, "backend": ingress_backend}
+        annotations = _annotations({**values, **backend_values})
         paths_by_annotations.setdefault(tuple(annotations.items()), []).append(row)
     for number, (pairs, rows) in enumerate(paths_by_annotations.items(), start=1):
         name = f"pangolin{number if number > 1 else ''}-{live.host}"

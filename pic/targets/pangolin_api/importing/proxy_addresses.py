@@ -49,16 +49,16 @@ class WaysToProxies:
 
     def check(self, destination: Destination) -> None:
         """Raise a `CannotMoveError` if a target that would keep its address may be a proxy."""
-        for target in destination.targets:
-            if destination.endpoint(target):
+        for backend in destination.backends:
+            if destination.endpoint(backend):
                 continue
-            address = self._resolved(target.ip.lower())
+            address = self._resolved(backend.ip.lower())
             found = [
-                it for it in sorted(self._proxies) if self._may_lead_to(it, address, target.port)
+                it for it in sorted(self._proxies) if self._may_lead_to(it, address, backend.port)
             ]
-            if found or self._is_of_unknown_proxy(address, target.port):
+            if found or self._is_of_unknown_proxy(address, backend.port):
                 proxy = found[0] if found else None
-                raise CannotMoveError(self._refusal(target, proxy, destination))
+                raise CannotMoveError(self._refusal(backend, proxy, destination))
 
     def _resolved(self, address: str) -> str:
         """Return the `externalName` of the Service that an address names, or else the address."""
@@ -100,18 +100,18 @@ class WaysToProxies:
             return True
         return any(it.host == address for it in self._routes.at(address))
 
-    def _refusal(self, target: Backend, proxy: Key | None, destination: Destination) -> str:
+    def _refusal(self, backend: Backend, proxy: Key | None, destination: Destination) -> str:
         """Return why a target that may be a proxy is refused, and what the user can do next."""
         whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
         reason = (
-            f"{target.ip}:{target.port} may be {whose}, and pic checks a proxy's routes only for a"
+            f"{backend.ip}:{backend.port} may be {whose}, and pic checks a proxy's routes only for a"
             " host that leads to its Service"
         )
         outside = [site_title(self._published, it.id) for it in destination.outside_sites]
         condition = f"If the site {' and '.join(outside)} resolves the cluster's names"
-        if outside and cluster_addresses.endpoint_of(target, self._services.values(), None):
+        if outside and cluster_addresses.endpoint_of(backend, self._services.values(), None):
             return f"{reason}. {condition}, add --site {shlex.quote(','.join(outside))}"
-        if cluster_addresses.named_service(target.ip):
+        if cluster_addresses.named_service(backend.ip):
             return f"{reason}. pic finds no such Service with that port"
         address = "the proxy's Service"
         if proxy:

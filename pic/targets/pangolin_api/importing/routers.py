@@ -82,22 +82,22 @@ def _describe_new_rule(rule: _Rule, new: Backend) -> str:
     return f"the path {rule.path} becomes the expression {new.path}, which matches the same"
 
 
-def _rule(target: Backend) -> _Rule:
+def _rule(backend: Backend) -> _Rule:
     """Return the rule that Pangolin builds for a target."""
-    if not (target.path and target.match):
+    if not (backend.path and backend.match):
         return _Rule(MatchType.PREFIX, "/")
-    if target.match == MatchType.REGEX:
-        return _Rule(MatchType.REGEX, target.path)
-    return _Rule(target.match, f"/{target.path.removeprefix('/')}")
+    if backend.match == MatchType.REGEX:
+        return _Rule(MatchType.REGEX, backend.path)
+    return _Rule(backend.match, f"/{backend.path.removeprefix('/')}")
 
 
-def _middleware(target: Backend) -> _Middleware | None:
+def _middleware(backend: Backend) -> _Middleware | None:
     """Return the middleware that Pangolin builds for a target; None if it builds none."""
-    kind = target.rewrite_type
-    new_path = target.rewrite
-    if not (kind and new_path and target.path and target.match):
+    kind = backend.rewrite_type
+    new_path = backend.rewrite
+    if not (kind and new_path and backend.path and backend.match):
         return None
-    rule = _rule(target)
+    rule = _rule(backend)
     if kind != RewriteType.REGEX:
         new_path = f"/{new_path.removeprefix('/')}"
     # With the type `exact`, even a prefix or an expression is taken as one literal path.

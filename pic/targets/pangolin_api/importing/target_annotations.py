@@ -14,29 +14,29 @@ SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
 _EXPRESSION = "ImplementationSpecific"
 
 
-def of(target: Backend, service: Service, settings: Settings) -> Values:
+def of(backend: Backend, service: Service, settings: Settings) -> Values:
     """Return the annotations for one target (a backend): scheme, rewrite and health check."""
-    _, path_type = path_of(target)
+    _, path_type = path_of(backend)
     return {
-        "backend-scheme": _scheme(target, service, settings),
+        "backend-scheme": _scheme(backend, service, settings),
         "path-regex": path_type == _EXPRESSION,
-        **_rewrite_annotations(target, path_type),
-        **_health_check_annotations(target),
+        **_rewrite_annotations(backend, path_type),
+        **_health_check_annotations(backend),
     }
 
 
-def path_of(target: Backend) -> tuple[str, str]:
+def path_of(backend: Backend) -> tuple[str, str]:
     """Return the `path` and `pathType` of an Ingress for a target. The path begins with `/`."""
-    if not (target.path and target.match):
+    if not (backend.path and backend.match):
         return "/", "Prefix"
-    if target.match == MatchType.REGEX:
+    if backend.match == MatchType.REGEX:
         # pic anchors an expression at the start, so `^/api` is written as `/api`. But `/` alone
         # would mean the whole host. Any other expression gets a prefix that stops the anchoring.
-        if target.path.startswith("^/") and target.path != "^/" and target.path[2] != "^":
-            return target.path.removeprefix("^"), _EXPRESSION
-        return paths.FREE_EXPRESSION + target.path, _EXPRESSION
-    path = f"/{target.path.removeprefix('/')}"
-    if target.match == MatchType.EXACT:
+        if backend.path.startswith("^/") and backend.path != "^/" and backend.path[2] != "^":
+            return backend.path.removeprefix("^"), _EXPRESSION
+        return paths.FREE_EXPRESSION + backend.path, _EXPRESSION
+    path = f"/{backend.path.removeprefix('/')}"
+    if backend.match == MatchType.EXACT:
         return path, "Exact"
     # The Prefix `/api/` would also match `/api`.
     if path != "/" and path.endswith("/"):
@@ -44,27 +44,27 @@ def path_of(target: Backend) -> tuple[str, str]:
     return path, "Prefix"
 
 
-def _scheme(target: Backend, service: Service, settings: Settings) -> Scheme | None:
+def _scheme(backend: Backend, service: Service, settings: Settings) -> Scheme | None:
     """Return the value of `backend-scheme`; None if the stack's default is right.
 
     A Service with an `appProtocol` could override the default, so its scheme is always named.
     """
-    if target.method != settings.backend_scheme or any(it.app_protocol for it in service.ports):
-        return SCHEMES.get(target.method)
+    if backend.method != settings.backend_scheme or any(it.app_protocol for it in service.ports):
+        return SCHEMES.get(backend.method)
     return None
 
 
-def _rewrite_annotations(target: Backend, path_type: str) -> Values:
+def _rewrite_annotations(backend: Backend, path_type: str) -> Values:
     """Return the annotations for the rewrite of a target. One without a new path does nothing."""
-    kind = target.rewrite_type
-    new_path = target.rewrite
+    kind = backend.rewrite_type
+    new_path = backend.rewrite
     if not (kind and new_path):
         return {}
     if kind != RewriteType.REGEX:
         new_path = f"/{new_path.removeprefix('/')}"
     if (
         kind == RewriteType.STRIP_PREFIX
-        and target.match == MatchType.PREFIX
+        and backend.match == MatchType.PREFIX
         and path_type == _EXPRESSION
     ):
         # The expression takes the final slash of the prefix, so the new path brings one.
@@ -72,9 +72,9 @@ def _rewrite_annotations(target: Backend, path_type: str) -> Values:
     return {"rewrite-type": kind, "rewrite-path": new_path}
 
 
-def _health_check_annotations(target: Backend) -> Values:
+def _health_check_annotations(backend: Backend) -> Values:
     """Return the annotations for the health check of a target."""
-    check = target.health
+    check = backend.health
     # A check that annotations cannot describe comes without a path, and pic leaves it alone.
     if not (check and check.path):
         return {}

@@ -12,7 +12,7 @@ from pic.model.backends import CHECK_OFF, Backend, HealthCheck
 from pic.targets.pangolin_api.client import targets
 from pic.targets.pangolin_api.client.model import Live
 
-TARGETS = "targets"
+BACKENDS = "targets"
 HEALTH = "healthCheck"
 TYPE = "pangolin:index:Target"
 _HEALTH_TYPE = "pangolin:index:HealthCheck"
@@ -62,7 +62,7 @@ def decode(properties: Raw) -> tuple[Backend, ...]:
     Raises:
         MalformedError: The list, a backend or a health check has the wrong type.
     """
-    rows = (mapping(row, "a target") for row in sequence(properties.get(TARGETS), TARGETS))
+    rows = (mapping(row, "a target") for row in sequence(properties.get(BACKENDS), BACKENDS))
     return tuple(map(_decode, rows))
 
 
@@ -123,7 +123,10 @@ def with_removals(before: Raw, properties: Raw) -> Raw:
     """
     if not any(backend.health and backend.health.status for backend in decode(before)):
         return properties
-    return {**properties, TARGETS: [encode(_with_explicit_status(it)) for it in decode(properties)]}
+    return {
+        **properties,
+        BACKENDS: [encode(_with_explicit_status(it)) for it in decode(properties)],
+    }
 
 
 def _with_explicit_status(backend: Backend) -> Backend:
@@ -144,10 +147,10 @@ def of_live(live: Live, state: Raw) -> list[dict[str, object]]:
         _identity(backend): backend.health for backend in decode(state) if backend.health
     }
     rows = []
-    for target in live.targets:
-        backend = _decode({**target.fields, HEALTH: None})
+    for live_backend in live.targets:
+        backend = _decode({**live_backend.fields, HEALTH: None})
         managed_check = managed_checks.get(_identity(backend))
-        health = _live_health(target.fields, managed_check) if managed_check else None
+        health = _live_health(live_backend.fields, managed_check) if managed_check else None
         rows.append(encode(replace(backend, health=health)))
     return rows
 

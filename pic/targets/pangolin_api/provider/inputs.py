@@ -5,7 +5,7 @@ The module does no I/O. `access_inputs`, `backend_inputs` and `locks` convert th
 
 from pic.core.json_values import Raw, text
 from pic.targets.pangolin_api.client.model import Wanted
-from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, locks
+from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, credentials
 
 PRIVATE = "private"
 
@@ -26,7 +26,7 @@ def encode(wanted: Wanted) -> dict[str, object]:
         "enabled": wanted.enabled,
         "targets": [backend_inputs.encode(backend) for backend in wanted.targets],
         **access_inputs.encode(wanted),
-        locks.STAMPS: dict(wanted.locks) or None,
+        credentials.STAMPS: dict(wanted.credentials) or None,
         PRIVATE: wanted.private or None,
     }
     properties = {name: value for name, value in fields.items() if value is not None}
@@ -53,7 +53,7 @@ def decode(properties: Raw) -> Wanted:
         sso=properties.get("sso") is not False,
         block=properties.get("blockAccess") not in (None, False),
         enabled=properties.get("enabled") in (None, True),
-        locks=locks.stamps(properties),
+        credentials=credentials.stamps(properties),
         private=properties.get(PRIVATE) not in (None, False),
         **access_inputs.decode(properties),
     )

@@ -14,7 +14,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.plan import UNCLAIMED, WAS_PRIVATE
 from pic.model.policy import Part
 from pic.model.resource_id import ResourceId
@@ -36,16 +36,22 @@ from pic.targets.pangolin_api.client.model import (
     ENABLED,
     SSO,
     WHITELIST,
+    CredentialValue,
     Live,
-    LiveTarget,
-    LockValue,
+    LiveBackend,
     Wanted,
 )
 from pic.targets.pangolin_api.client.removing import Removals
-from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks, resource
+from pic.targets.pangolin_api.provider import (
+    access_inputs,
+    backend_inputs,
+    credentials,
+    inputs,
+    resource,
+)
 
 # Takes the name of a lock and its stamp, and returns the value from the Secret.
-ReadSecret = Callable[[str, str], LockValue]
+ReadSecret = Callable[[str, str], CredentialValue]
 
 
 class SharedClient:
@@ -76,10 +82,10 @@ class SharedClient:
         return self._memo.once("removals", lambda: Removals(client))
 
 
-def _no_secrets(lock: str, stamp: str) -> LockValue:
+def _no_secrets(credential: str, stamp: str) -> CredentialValue:
     """Fail in place of reading a Secret. This is the reader while `pic:readSecrets` is off."""
     raise invalid(
-        f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but"
+        f"the {CREDENTIALS[credential]} comes from the Secret {Stamp.of(stamp).secret}, but"
         f" {wording.setting('readSecrets')} is off. Set it to true"
     )
 
@@ -112,8 +118,14 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
     client = link.client
     # Read the Secrets first, so that an unusable one fails before anything is created. All locks
     # are written, because the values that a killed run may have left are unknown.
-    values = {lock: link.read_secret(lock, it) for lock, it in wanted.locks.items() if it}
-    wanted = replace(wanted, renewed=frozenset(values), credentials=lambda lock, _: values[lock])
+    values = {
+        credential: link.read_secret(credential, it)
+        for credential, it in wanted.credentials.items()
+        if it
+    }
+    wanted = replace(
+        wanted, renewed=frozenset(values), read_credential=lambda credential, _: values[credential]
+    )
     if wanted.private or properties.get(WAS_PRIVATE):
         _remove_other_visibility(link, wanted)
     try:
@@ -188,12 +200,18 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     )
     wanted = inputs.decode(with_removals)
     client = link.client
-    removed_locks = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
-    wanted = replace(wanted, locks={**removed_locks, **wanted.locks}, credentials=link.read_secret)
+    removed_credentials = {
+        credential: "" for credential, stamp in credentials.stamps(state).items() if stamp
+    }
+    wanted = replace(
+        wanted,
+        credentials={**removed_credentials, **wanted.credentials},
+        read_credential=link.read_secret,
+    )
     declared = inputs.decode(properties)
     # The id that each lock to be written had before the write; None for a new lock. A write changes
     # the id, so after a failure these ids show which locks were written.
-    old_lock_ids: dict[str, int | None] = {}
+    old_credential_ids: dict[str, int | None] = {}
 
     def send(live: Live) -> lag.Lag:
         """Write the change, and return for how long the proxy may still use the old settings."""
@@ -203,12 +221,16 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
             private_writing.update(client.reader, live, wanted)
             return lag.NO_LAG
         to_write = _locks_to_write(wanted, live, state, properties)
-        old_lock_ids.update({lock: live.locks.get(lock) for lock in to_write})
+        old_credential_ids.update(
+            {credential: live.credentials.get(credential) for credential in to_write}
+        )
         asked = inputs.decode(resource.outputs(properties))
         earlier_lag = lag.left(state, before=inputs.decode(state), wanted=asked, now=time.time())
         sent = _without_opening(wanted, declared, live)
         sent = _with_unseen_block(sent, live, state, properties)
-        return client.update(live, replace(sent, renewed=frozenset(old_lock_ids)), earlier_lag)
+        return client.update(
+            live, replace(sent, renewed=frozenset(old_credential_ids)), earlier_lag
+        )
 
     try:
         if why := text(properties.get(resource.UNREAD)):
@@ -217,11 +239,11 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
         else:
             proxy_lag = _read_and_send(client, number, state, wanted, send)
     except UnfinishedError as error:
-        new_lock_ids = _lock_ids(client, number, wanted.host) if old_lock_ids else {}
+        new_credential_ids = _lock_ids(client, number, wanted.host) if old_credential_ids else {}
         written = {
-            lock: it
-            for lock, it in new_lock_ids.items()
-            if lock in old_lock_ids and old_lock_ids[lock] != it
+            credential: it
+            for credential, it in new_credential_ids.items()
+            if credential in old_credential_ids and old_credential_ids[credential] != it
         }
         raise _partial_error(error, properties, before=state, written=written) from error
     return {**_outputs(client, number, properties), **lag.outputs(proxy_lag, time.time())}
@@ -230,15 +252,15 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
 def _locks_to_write(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> frozenset[str]:
     """Return the locks that an update has to write from their Secrets.
 
-    `KEEPS_LOCKS` says that a Secret of the host was missing or unusable when pic planned. Then a
+    `KEEPS_CREDENTIALS` says that a Secret of the host was missing or unusable when pic planned. Then a
     live lock stays as it is if the state does not know the lock, or if its Secret gives no value.
     """
-    renewed = locks.renewed(state, properties, live.locks)
-    if not properties.get(resource.KEEPS_LOCKS):
+    renewed = credentials.renewed(state, properties, live.credentials)
+    if not properties.get(resource.KEEPS_CREDENTIALS):
         return renewed
-    unknown_to_state = live.locks.keys() - locks.stamps(state).keys()
+    unknown_to_state = live.credentials.keys() - credentials.stamps(state).keys()
     renewed -= unknown_to_state
-    unwritable = {it for it in renewed.intersection(live.locks) if not _can_write(wanted, it)}
+    unwritable = {it for it in renewed.intersection(live.credentials) if not _can_write(wanted, it)}
     return renewed - unwritable
 
 
@@ -253,16 +275,19 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
     update leaves a state without targets or, if it was killed, a special name on the resource.
     """
     is_marked = live.fields.get("name") == naming.changing(wanted.host)
-    is_unfinished = is_marked or not state.get(backend_inputs.TARGETS)
+    is_unfinished = is_marked or not state.get(backend_inputs.BACKENDS)
     if properties.get(resource.ENDS_BLOCK) or state.get("blockAccess") or is_unfinished:
         return wanted
     return replace(wanted, block=wanted.block or live.in_force.blocked)
 
 
-def _can_write(wanted: Wanted, lock: str) -> bool:
+def _can_write(wanted: Wanted, credential: str) -> bool:
     """Say whether the value of a lock can be read from its Secret."""
     with contextlib.suppress(PangolinError):
-        return bool(wanted.credentials and wanted.credentials(lock, wanted.locks[lock]))
+        return bool(
+            wanted.read_credential
+            and wanted.read_credential(credential, wanted.credentials[credential])
+        )
     return False
 
 
@@ -279,7 +304,7 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
     if Part.RULES in opened:
         wanted = replace(wanted, rules=declared.rules)
     if Part.SSO in opened:
-        wanted = replace(wanted, emails=declared.emails, locks=declared.locks)
+        wanted = replace(wanted, emails=declared.emails, credentials=declared.credentials)
     return wanted
 
 
@@ -304,12 +329,12 @@ def _read_and_send(
 
 def _outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
     """Return the outputs after a successful write, with the ids that the locks have now."""
-    has_locks = any(locks.stamps(properties).values())
-    ids = _lock_ids(client, number, text(properties.get(resource.HOST))) if has_locks else {}
-    return {**resource.outputs(properties), **locks.written(properties, ids)}
+    has_credentials = any(credentials.stamps(properties).values())
+    ids = _lock_ids(client, number, text(properties.get(resource.HOST))) if has_credentials else {}
+    return {**resource.outputs(properties), **credentials.written(properties, ids)}
 
 
-def _lock_ids(client: Client, number: ResourceId, host: str) -> locks.Ids:
+def _lock_ids(client: Client, number: ResourceId, host: str) -> credentials.Ids:
     """Return the ids of a resource's locks, or none if Pangolin fails to list them.
 
     The next update writes a lock again whose id the state lacks.
@@ -320,7 +345,7 @@ def _lock_ids(client: Client, number: ResourceId, host: str) -> locks.Ids:
 
 
 def _partial_error(
-    error: UnfinishedError, properties: Raw, before: Raw, written: locks.Ids
+    error: UnfinishedError, properties: Raw, before: Raw, written: credentials.Ids
 ) -> PartialError:
     """Return the error by which Pulumi stores a half-written resource for the next run."""
     state = resource.unfinished(properties, before, written)
@@ -346,14 +371,14 @@ def _protect_unreadable(
         raise why
     _check_is_same_resource(number, row.host, row.nice_id, state)
     fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
-    targets = tuple(LiveTarget(target.id, {}) for target in row.targets)
+    backends = tuple(LiveBackend(backend.id, {}) for backend in row.targets)
     live = Live(
         id=number,
         host=row.host,
         fields=fields,
-        targets=targets,
+        targets=backends,
         unread={"resource": why},
-        locks=row.lock_ids,
+        credentials=row.credential_ids,
     )
     return client.update(live, wanted)
 

@@ -11,14 +11,14 @@ from collections.abc import Iterator, Mapping
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
-from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
+from pic.model.plan import CREDENTIAL_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
 from pic.model.ports import Port
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.errors import invalid
 from pic.targets.pangolin_api.client.model import Live
-from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks
-from pic.targets.pangolin_api.provider.backend_inputs import HEALTH, PROPERTIES, TARGETS
+from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, credentials, inputs
+from pic.targets.pangolin_api.provider.backend_inputs import BACKENDS, HEALTH, PROPERTIES
 from pic.targets.pangolin_api.provider.inputs import PRIVATE
 
 HOST = "host"
@@ -27,15 +27,15 @@ OBJECT = "object"
 # Why the run could not read a host that has to stay as it is. Then only its protection is sent.
 UNREAD = "unread"
 # These are no outputs, so that they cause no update by themselves.
-KEEPS_LOCKS = "keepsLocks"
+KEEPS_CREDENTIALS = "keepsLocks"
 ENDS_BLOCK = "endsBlock"
 _DOMAIN_FIELDS = ("domainId", "subdomain")
-_REQUIRED = (HOST, "niceId", TARGETS)
+_REQUIRED = (HOST, "niceId", BACKENDS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
 _TEXT = {"type": "string"}
 _FLAG = {"type": "boolean"}
 _NUMBER = {"type": "integer"}
-_TYPE_WORDS = {"string": "text", "boolean": "true or false", "integer": "a whole number"}
+_TYPE_LABELS = {"string": "text", "boolean": "true or false", "integer": "a whole number"}
 _FIELDS: Mapping[str, Mapping[str, object]] = {
     HOST: {**_TEXT, "description": "The public host, or a port such as tcp:5432."},
     "niceId": {**_TEXT, "description": "The marker that makes the resource pic's own."},
@@ -44,13 +44,13 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     "sso": {**_FLAG, "description": "Whether Pangolin asks for a login; true if absent."},
     "blockAccess": {**_FLAG, "description": "Whether Pangolin refuses all visitors."},
     "enabled": {**_FLAG, "description": "Whether Pangolin serves the host; true if absent."},
-    TARGETS: {
+    BACKENDS: {
         "type": "array",
         "items": {"$ref": f"#/types/{backend_inputs.TYPE}"},
         "description": "Where requests go.",
     },
     **access_inputs.FIELDS,
-    locks.STAMPS: {
+    credentials.STAMPS: {
         "type": "object",
         "additionalProperties": _TEXT,
         "description": "The Secret of a password, a PIN or a basic login, with uid and version.",
@@ -58,7 +58,10 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     PRIVATE: {**_FLAG, "description": "Whether only clients reach it; then its id is negative."},
     WAS_PRIVATE: {**_FLAG, "description": "Whether a create removes the private resource first."},
     OBJECT: {**_TEXT, "description": "The object that declares the host; not sent."},
-    KEEPS_LOCKS: {**_FLAG, "description": "Whether an import takes the live locks as they are."},
+    KEEPS_CREDENTIALS: {
+        **_FLAG,
+        "description": "Whether an import takes the live locks as they are.",
+    },
     ENDS_BLOCK: {**_FLAG, "description": "Whether the plan has seen a block, and ends it."},
     UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
     REPAIRS: {**_TEXT, "description": "Changes to undo an edit without a refresh; not sent."},
@@ -77,7 +80,7 @@ SCHEMA = {
                 **_FIELDS,
                 **dict.fromkeys((lag.ACCESS_SETTLES, lag.ROUTES_SETTLE), _NUMBER),
                 UNCLAIMED: _FLAG,
-                LOCK_IDS: {"type": "object", "additionalProperties": _NUMBER},
+                CREDENTIAL_IDS: {"type": "object", "additionalProperties": _NUMBER},
             },
             "required": [*_REQUIRED],
         }
@@ -109,7 +112,7 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
             if name in _REQUIRED or (name == "domainId" and not is_port):
                 yield name, "is missing"
         elif schema["type"] not in ("array", "object") and not _has_type(value, schema):
-            yield name, f"must be {_TYPE_WORDS[str(schema['type'])]}"
+            yield name, f"must be {_TYPE_LABELS[str(schema['type'])]}"
         else:
             try:
                 yield from ((name, problem) for problem in _value_problems(name, value))
@@ -128,8 +131,8 @@ def _value_problems(name: str, value: object) -> Iterator[str]:
             yield "is empty"
         case "targets":
             yield from _targets_problems(value)
-        case locks.STAMPS:
-            yield from locks.problems(value)
+        case credentials.STAMPS:
+            yield from credentials.problems(value)
         case _ if name in access_inputs.LISTS:
             yield from access_inputs.problems(name, value)
         case _:
@@ -152,12 +155,12 @@ def _targets_problems(value: object) -> Iterator[str]:
     The second step finds targets that Pangolin would accept but route wrongly, such as one with an
     IPv6 address, or with a backtick in its path.
     """
-    rows = [mapping(row, "a target") for row in sequence(value, TARGETS)]
+    rows = [mapping(row, "a target") for row in sequence(value, BACKENDS)]
     for row in rows:
         yield from _target_field_problems(row)
     # A health check of the wrong type is reported above, and would make `decode` raise.
     without_health_checks = [{**row, HEALTH: None} for row in rows]
-    yield from steps.problems(inputs.decode({TARGETS: without_health_checks}))
+    yield from steps.problems(inputs.decode({BACKENDS: without_health_checks}))
 
 
 def _target_field_problems(row: Raw) -> Iterator[str]:
@@ -207,11 +210,13 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
 def outputs(properties: Raw) -> dict[str, object]:
     """Return the outputs after a successful write: the normalised inputs, each target once."""
     normal = _normal(properties)
-    distinct = {repr(target): target for target in backend_inputs.normal(properties)}
-    return {**normal, TARGETS: [*distinct.values()]}
+    distinct = {repr(backend): backend for backend in backend_inputs.normal(properties)}
+    return {**normal, BACKENDS: [*distinct.values()]}
 
 
-def unfinished(properties: Raw, before: Raw, written: locks.Ids | None = None) -> dict[str, object]:
+def unfinished(
+    properties: Raw, before: Raw, written: credentials.Ids | None = None
+) -> dict[str, object]:
     """Return outputs that make the next run update a resource that is not yet as declared.
 
     The outputs have no targets, so they differ from the targets that the next run declares. They
@@ -223,10 +228,10 @@ def unfinished(properties: Raw, before: Raw, written: locks.Ids | None = None) -
         before: What the engine knew before; empty for a new one.
         written: The locks that were seen to be written.
     """
-    kept = locks.unfinished(before, properties, written or {})
+    kept = credentials.unfinished(before, properties, written or {})
     if before.get(UNCLAIMED):
         kept[UNCLAIMED] = True
-    return {**access_inputs.normal(before), **_normal(properties), **kept, TARGETS: []}
+    return {**access_inputs.normal(before), **_normal(properties), **kept, BACKENDS: []}
 
 
 def live_outputs(live: Live, state: Raw) -> dict[str, object]:
@@ -247,7 +252,7 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
     overrides = {
         HOST: host,
-        TARGETS: backend_inputs.of_live(live, state),
+        BACKENDS: backend_inputs.of_live(live, state),
         PRIVATE: live.id.private,
         **notes,
     }
@@ -258,7 +263,7 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     is_only_imported = not state or state.get(UNCLAIMED)
     if is_only_imported and not naming.is_marker(text(found.get("niceId"))):
         found[UNCLAIMED] = True
-    return {**found, **locks.refreshed(state, live.locks)}
+    return {**found, **credentials.refreshed(state, live.credentials)}
 
 
 def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
@@ -270,7 +275,7 @@ def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
         found: What `live_outputs` returned.
         given: The inputs in the state; empty for an import.
     """
-    found = {name: it for name, it in found.items() if name not in (LOCK_IDS, UNCLAIMED)}
+    found = {name: it for name, it in found.items() if name not in (CREDENTIAL_IDS, UNCLAIMED)}
     if not given:
         return found
     before = _normal(given)
@@ -323,10 +328,10 @@ def _normal(properties: Raw) -> dict[str, object]:
         "sso": properties.get("sso") is not False,
         "blockAccess": properties.get("blockAccess") is True,
         "enabled": properties.get("enabled") is not False,
-        TARGETS: backend_inputs.normal(properties),
+        BACKENDS: backend_inputs.normal(properties),
         **access_inputs.normal(properties),
         **{name: True for name in (PRIVATE, WAS_PRIVATE) if properties.get(name) is True},
     }
-    if stamps := locks.stamps(properties):
-        normal[locks.STAMPS] = stamps
+    if stamps := credentials.stamps(properties):
+        normal[credentials.STAMPS] = stamps
     return normal

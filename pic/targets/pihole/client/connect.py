@@ -10,7 +10,7 @@ from pic.core import credentials, wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.model.plan import LiveRecord
 from pic.settings.parse import PiholeApi, Settings
-from pic.targets.pihole.client import answers, hosts_lines
+from pic.targets.pihole.client import hosts_lines, responses
 from pic.targets.pihole.client.dns_local import DnsLocal
 from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient, Trust
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
@@ -142,9 +142,9 @@ def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
             stack.enter_context(hold_lock(client.url, timeouts.lock))
         except PiholeError:
             return False
-        answer = client.send("GET", "/api/auth")
-    if answer.status >= 500:
-        raise answers.refusal(answer, "asking whether it is there")
+        response = client.send("GET", "/api/auth")
+    if response.status >= 500:
+        raise responses.refusal(response, "asking whether it is there")
     return True
 
 

@@ -128,19 +128,19 @@ class DnsLocal:
         return failures
 
     def _post(self, host: str, ip: str) -> PiholeError | None:
-        answer = self._send("POST", RECORDS_PATH, {"domain": host, "ip": ip})
-        return None if answer.status < 300 else _refusal(answer, f"adding {host} with {ip}")
+        response = self._send("POST", RECORDS_PATH, {"domain": host, "ip": ip})
+        return None if response.status < 300 else _refusal(response, f"adding {host} with {ip}")
 
     def _delete(self, host: str) -> PiholeError | None:
-        answer = self._send("DELETE", f"{RECORDS_PATH}/{quote(host, safe='')}")
-        deleted = answer.status < 300 or answer.status == 404
-        return None if deleted else _refusal(answer, f"deleting {host}")
+        response = self._send("DELETE", f"{RECORDS_PATH}/{quote(host, safe='')}")
+        deleted = response.status < 300 or response.status == 404
+        return None if deleted else _refusal(response, f"deleting {host}")
 
     def _addresses(self) -> Addresses:
-        answer = self._send("GET", RECORDS_PATH)
-        if answer.status != 200:
-            raise _refusal(answer, "reading its records")
-        data = answer.data.get("data")
+        response = self._send("GET", RECORDS_PATH)
+        if response.status != 200:
+            raise _refusal(response, "reading its records")
+        data = response.data.get("data")
         if not isinstance(data, list):
             raise _unknown_form()
         addresses: Addresses = {}
@@ -157,10 +157,10 @@ class DnsLocal:
         Raises:
             PiholeError: There is no answer, or every other request would get the same refusal.
         """
-        answer = self._client.send(method, path, body, self._headers)
-        if answer.status in (401, 403, 429):
-            raise _refusal(answer, "the request")
-        return answer
+        response = self._client.send(method, path, body, self._headers)
+        if response.status in (401, 403, 429):
+            raise _refusal(response, "the request")
+        return response
 
 
 def _usable(edits: Sequence[RecordEdit], failures: Failures) -> dict[str, RecordEdit]:
@@ -220,9 +220,9 @@ def _undone(host: str) -> PiholeError:
     )
 
 
-def _refusal(answer: PiholeResponse, action: str) -> PiholeError:
-    problem = f"{action} failed: Pi-hole answered {answer.status}"
-    match answer.status:
+def _refusal(response: PiholeResponse, action: str) -> PiholeError:
+    problem = f"{action} failed: Pi-hole answered {response.status}"
+    match response.status:
         case 401 | 403:
             message = f"{problem}. Set PIHOLE_API_TOKEN to a token that Pi-hole accepts"
             return PiholeError(message, kind=FailureClass.AUTH)
@@ -233,7 +233,7 @@ def _refusal(answer: PiholeResponse, action: str) -> PiholeError:
             return PiholeError(problem + _wrong_api())
         case status if status < 500:
             # Version 6 answers an unknown path like this, and names its own interface.
-            advice = _wrong_api() if "/api" in str(answer.data) else ""
+            advice = _wrong_api() if "/api" in str(response.data) else ""
             return invalid(problem + advice)
         case _:
             return PiholeError(problem)

@@ -19,7 +19,7 @@ from pic.targets.pihole.client.protocol import invalid
 
 # Bytes of an answer. It is far more than a list of records needs, and keeps a server that is not a
 # Pi-hole from filling the memory.
-LARGEST_ANSWER = 16 * 1024 * 1024
+LARGEST_RESPONSE = 16 * 1024 * 1024
 
 # One lock for all clients of this process, because two requests at once can crash Pi-hole.
 _one_at_a_time = threading.Lock()
@@ -105,7 +105,7 @@ class PiholeClient:
         self.url = normalise(url)
         self.settled = True
         self._trust = trust = trust or Trust()
-        self._policy = http.Policy(timeouts or HttpTimeouts(), LARGEST_ANSWER, reuse=False)
+        self._policy = http.Policy(timeouts or HttpTimeouts(), LARGEST_RESPONSE, reuse=False)
         self._tls = _context(trust) if self.url.startswith("https:") else None
         self._pool = http.pool(self._tls, quiet=True, server_hostname=trust.server_name or None)
 
@@ -135,19 +135,19 @@ class PiholeClient:
         with _one_at_a_time:
             self.settled = False
             try:
-                answer = http.send(self._pool, self._policy, request)
-            except http.NoAnswerError as error:
+                response = http.send(self._pool, self._policy, request)
+            except http.NoResponseError as error:
                 raise self._unanswered(error) from error
-            if answer.redirect:
+            if response.redirect:
                 raise invalid(
-                    f"{self.url} redirects to {answer.redirect}. Set"
+                    f"{self.url} redirects to {response.redirect}. Set"
                     f" {wording.setting('piholeUrl')} to the URL of Pi-hole itself"
                 )
             self.settled = True
-        data, text = answer.object_or_quote()
-        return PiholeResponse(answer.status, data or {}, text)
+        data, text = response.object_or_quote()
+        return PiholeResponse(response.status, data or {}, text)
 
-    def _unanswered(self, failure: http.NoAnswerError) -> PiholeError:
+    def _unanswered(self, failure: http.NoResponseError) -> PiholeError:
         # The most specific class comes first: most of these are subclasses of OSError.
         match error := failure.root:
             case ssl.SSLCertVerificationError():

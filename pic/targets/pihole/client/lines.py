@@ -46,11 +46,11 @@ def parse(text: str) -> Line | None:
     if not is_visible(text.replace("\t", " ")):
         return None
     entry, sign, comment = text.partition("#")
-    words = entry.split()
-    ip = address_of(words[0]) if words else None
-    if ip is None or len(words) == 1:
+    tokens = entry.split()
+    ip = address_of(tokens[0]) if tokens else None
+    if ip is None or len(tokens) == 1:
         return None
-    names = tuple(dict.fromkeys(name_of(word) for word in words[1:]))
+    names = tuple(dict.fromkeys(name_of(token) for token in tokens[1:]))
     return Line(ip, names, comment.strip() if sign and entry[-1].isspace() else None)
 
 
@@ -61,8 +61,8 @@ def problem(text: str, *, utf8: bool = False) -> str:
         text: The line.
         utf8: Whether it accepts names beyond ASCII, which FTL 6.7 does not.
     """
-    address, *words = text.split() or [""]
-    names = list(takewhile(lambda word: not word.startswith("#"), words))
+    address, *tokens = text.split() or [""]
+    names = list(takewhile(lambda token: not token.startswith("#"), tokens))
     if "%" in address or address_of(address) is None:
         return f"{address!r} is no IP address"
     if not names:

@@ -12,7 +12,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw
 from pic.model.plan import LiveRecord
 from pic.snapshot.loose import part
-from pic.targets.pihole.client import answers, hosts_lines, requests
+from pic.targets.pihole.client import hosts_lines, requests, responses
 from pic.targets.pihole.client.http import PiholeResponse
 from pic.targets.pihole.client.lines import address_of, is_ours, name_of
 from pic.targets.pihole.client.protocol import RecordEdit, invalid
@@ -47,8 +47,8 @@ class V6:
 
     def _texts(self, *path: str) -> list[str]:
         """Return a list of the configuration; empty if Pi-hole does not show it."""
-        answer = self._session.request("GET", f"/api/config/{'/'.join(path)}")
-        value = config_value(answer.data, *path) if answer.status == 200 else None
+        response = self._session.request("GET", f"/api/config/{'/'.join(path)}")
+        value = config_value(response.data, *path) if response.status == 200 else None
         return [item for item in value if isinstance(item, str)] if isinstance(value, list) else []
 
     def apply(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
@@ -101,19 +101,19 @@ class V6:
         return tuple(lines)
 
     def _replace_list(self, write: ReplaceList) -> tuple[Sequence[str], Failures]:
-        answer = self._session.request("PATCH", HOSTS_PATH, requests.list_body(write.lines))
-        if answer.status < 300:
+        response = self._session.request("PATCH", HOSTS_PATH, requests.list_body(write.lines))
+        if response.status < 300:
             return write.lines, {}
         # Pi-hole refuses the whole list because of one line. If pic added that line, the next round
         # leaves its edit out. Any other line blocks every write.
-        index = answers.position(answer)
+        index = responses.position(response)
         if index is None or index >= len(write.lines):
-            raise answers.refusal(answer, "writing its records")
+            raise responses.refusal(response, "writing its records")
         text = write.lines[index]
         changes = write.by_line.get(text)
         if changes is None:
-            raise self._blocked(text, answer)
-        return (), {change.edit: _refusal(text, answer) for change in _blamed(changes, answer)}
+            raise self._blocked(text, response)
+        return (), {change.edit: _refusal(text, response) for change in _blamed(changes, response)}
 
     def _edit_lines(self, live: Sequence[str], write: EditLines) -> Failures:
         failures = dict(write.refusals)
@@ -141,40 +141,40 @@ class V6:
 
     def _put(self, text: str, current: list[str]) -> PiholeError | None:
         """Add a line; return the error if Pi-hole refuses this line."""
-        answer = self._session.request("PUT", f"{HOSTS_PATH}/{quote(text, safe='')}")
-        if answer.status < 300:
+        response = self._session.request("PUT", f"{HOSTS_PATH}/{quote(text, safe='')}")
+        if response.status < 300:
             current.append(text)
         # An earlier write without an answer may have added this line, byte for byte.
-        elif answers.error_message(answer) != "Item already present":
-            self._check_blocked(answer, current)
-            error = answers.refusal(answer, f"writing {text!r}")
-            if error.kind is not FailureClass.INVALID or answers.position(answer) is None:
+        elif responses.error_message(response) != "Item already present":
+            self._check_blocked(response, current)
+            error = responses.refusal(response, f"writing {text!r}")
+            if error.kind is not FailureClass.INVALID or responses.position(response) is None:
                 raise error
-            return _refusal(text, answer)
+            return _refusal(text, response)
         return None
 
     def _delete(self, text: str, current: list[str]) -> None:
-        answer = self._session.request("DELETE", f"{HOSTS_PATH}/{quote(text, safe='')}")
+        response = self._session.request("DELETE", f"{HOSTS_PATH}/{quote(text, safe='')}")
         # 404 means that the line does not exist any more.
-        if answer.status not in (204, 404):
-            self._check_blocked(answer, current)
-            raise answers.refusal(answer, f"deleting {text!r}")
+        if response.status not in (204, 404):
+            self._check_blocked(response, current)
+            raise responses.refusal(response, f"deleting {text!r}")
         # Of equal lines, Pi-hole removes the first one as well.
         current.remove(text)
 
-    def _check_blocked(self, answer: PiholeResponse, current: Sequence[str]) -> None:
+    def _check_blocked(self, response: PiholeResponse, current: Sequence[str]) -> None:
         """Raise if the refusal is about another line: Pi-hole validates all lines at each write."""
         # The position of a new line is the length of the list.
-        index = answers.position(answer)
+        index = responses.position(response)
         if index is not None and index < len(current):
-            raise self._blocked(current[index], answer)
+            raise self._blocked(current[index], response)
 
-    def _blocked(self, text: str, answer: PiholeResponse) -> PiholeError:
+    def _blocked(self, text: str, response: PiholeResponse) -> PiholeError:
         ours = is_ours(text, self._rules.marker) or self._rules.is_legacy(text)
         owner = "that pic wrote" if ours else "of another owner"
         return invalid(
             f"Pi-hole refuses every change of its local DNS records because of a line {owner}:"
-            f" {text!r}: {answers.complaint(answer)}. Correct or remove the line in pihole.toml or"
+            f" {text!r}: {responses.complaint(response)}. Correct or remove the line in pihole.toml or"
             " in the web interface"
         )
 
@@ -189,31 +189,31 @@ def check_rights(session: Session) -> None:
     # start. So the answer to a write does not show the problem.
     detail = session.get(f"{HOSTS_PATH}?detailed=true", "reading its configuration")
     if config_value(detail, "dns", "hosts", "flags", "env_var") is True:
-        raise invalid(answers.ENVIRONMENT)
+        raise invalid(responses.ENVIRONMENT)
     misc = session.get("/api/config/misc/readOnly?detailed=true", "reading its configuration")
     if config_value(misc, "misc", "readOnly", "value") is True:
         fixed = config_value(misc, "misc", "readOnly", "flags", "env_var") is True
-        message = answers.READ_ONLY_BY_VARIABLE if fixed else answers.READ_ONLY
+        message = responses.READ_ONLY_BY_VARIABLE if fixed else responses.READ_ONLY
         raise PiholeError(message, kind=FailureClass.AUTH)
 
 
-def config_value(answer: Raw, *path: str) -> object:
+def config_value(response: Raw, *path: str) -> object:
     """Return a value of Pi-hole's configuration; None if the answer has no such path."""
     # Pi-hole answers a path that it does not have with an empty object and status 200.
-    return part(answer, "config", *path[:-1]).get(path[-1])
+    return part(response, "config", *path[:-1]).get(path[-1])
 
 
 def _blamed(
-    changes: Sequence[hosts_lines.LineChange], answer: PiholeResponse
+    changes: Sequence[hosts_lines.LineChange], response: PiholeResponse
 ) -> Sequence[hosts_lines.LineChange]:
     """Return the changes that a refusal of a shared line is about: all, if it names no host."""
-    complaint = answers.complaint(answer)
+    complaint = responses.complaint(response)
     named = [change for change in changes if f'"{change.edit.host}"' in complaint]
     return named or changes
 
 
-def _refusal(text: str, answer: PiholeResponse) -> PiholeError:
-    return invalid(f"Pi-hole refuses {text!r}: {answers.complaint(answer)}")
+def _refusal(text: str, response: PiholeResponse) -> PiholeError:
+    return invalid(f"Pi-hole refuses {text!r}: {responses.complaint(response)}")
 
 
 def _overrun(merged: hosts_lines.Merged, lost: Sequence[str]) -> Failures:
@@ -248,7 +248,7 @@ def shadows_of(cname_records: Iterable[str], dnsmasq_lines: Iterable[str]) -> di
     """
     return {
         **dict(_of_lines(dnsmasq_lines)),
-        **dict(answer for record in cname_records for answer in _of_cname(record, CNAMES)),
+        **dict(shadow for record in cname_records for shadow in _of_cname(record, CNAMES)),
     }
 
 
@@ -265,16 +265,16 @@ def _of_lines(lines: Iterable[str]) -> Iterator[tuple[str, str]]:
 
 
 def _of_cname(record: str, source: str) -> Iterator[tuple[str, str]]:
-    words = [word.strip() for word in record.split(",")]
+    tokens = [token.strip() for token in record.split(",")]
     # The last word may be the time to live.
-    *aliases, target = words[:-1] if words[-1].isdecimal() else words
+    *aliases, canonical_name = tokens[:-1] if tokens[-1].isdecimal() else tokens
     for alias in aliases:
-        yield name_of(alias), f"{name_of(target)}, a CNAME of {source}"
+        yield name_of(alias), f"{name_of(canonical_name)}, a CNAME of {source}"
 
 
 def _of_host_record(value: str) -> Iterator[tuple[str, str]]:
-    words = [word.strip() for word in value.split(",")]
-    addresses = [address for word in words if (address := address_of(word))]
-    for name in words:
+    tokens = [token.strip() for token in value.split(",")]
+    addresses = [address for token in tokens if (address := address_of(token))]
+    for name in tokens:
         if not name.isdecimal() and address_of(name) is None:
             yield name_of(name), f"{', '.join(addresses)} too, a host-record of {LINES}"

@@ -11,9 +11,9 @@ from typing import Self
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.http import NoAnswerError
+from pic.core.http import NoResponseError
 from pic.core.json_values import Raw, text
-from pic.targets.pihole.client import answers
+from pic.targets.pihole.client import responses
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
 from pic.targets.pihole.client.protocol import invalid
 
@@ -62,26 +62,26 @@ class Session:
         may_restart = self._may_restart
         self._may_restart = False
         send = self._send_through_restart if may_restart else self._send
-        answer = send(method, path, body)
-        if answer.status == 401:
+        response = send(method, path, body)
+        if response.status == 401:
             self._log_in()
-            answer = self._send(method, path, body)
-        self._may_restart = may_restart or (method != "GET" and answer.status < 300)
-        return answer
+            response = self._send(method, path, body)
+        self._may_restart = may_restart or (method != "GET" and response.status < 300)
+        return response
 
     def _send_through_restart(self, method: str, path: str, body: Raw | None) -> PiholeResponse:
         """Repeat a request while Pi-hole is away. Each request of pic may arrive twice."""
         for _ in range(RESTART_PAUSES):
             try:
-                answer = self._send(method, path, body)
+                response = self._send(method, path, body)
             except PiholeError as error:
                 cause = error.__cause__
-                if not (isinstance(cause, NoAnswerError) and isinstance(cause.root, _GONE)):
+                if not (isinstance(cause, NoResponseError) and isinstance(cause.root, _GONE)):
                     raise
             else:
                 # A proxy answers so for a server that is away.
-                if answer.status != 502:
-                    return answer
+                if response.status != 502:
+                    return response
                 self._sleep(PAUSE)
         return self._send(method, path, body)
 
@@ -95,10 +95,10 @@ class Session:
         Raises:
             PiholeError: Pi-hole did not return the object.
         """
-        answer = self.request("GET", path)
-        if answer.status != 200:
-            raise answers.refusal(answer, action)
-        return answer.data
+        response = self.request("GET", path)
+        if response.status != 200:
+            raise responses.refusal(response, action)
+        return response.data
 
     def _send(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
         if not self._client.settled:
@@ -109,10 +109,10 @@ class Session:
 
     def _log_in(self) -> None:
         self._sid = None
-        answer = self._try_login()
-        session = answer.data.get("session")
-        if answer.status != 200 or not isinstance(session, dict) or not session.get("valid"):
-            raise self._refusal(answer)
+        response = self._try_login()
+        session = response.data.get("session")
+        if response.status != 200 or not isinstance(session, dict) or not session.get("valid"):
+            raise self._refusal(response)
         sid = session.get("sid")
         self._sid = None if sid is None else _header_value(text(sid))
 
@@ -122,23 +122,23 @@ class Session:
         Over the limit, Pi-hole answers a correct app password as if it were wrong. So this also
         tries once more after a 401.
         """
-        answer = self._send("POST", "/api/auth", {"password": self._password})
+        response = self._send("POST", "/api/auth", {"password": self._password})
         for attempt in range(1, ATTEMPTS):
-            limited = answers.error_key(answer) == "rate_limiting"
-            if not limited and not (answer.status == 401 and attempt == 1):
+            limited = responses.error_key(response) == "rate_limiting"
+            if not limited and not (response.status == 401 and attempt == 1):
                 break
             self._sleep(PAUSE)
-            answer = self._send("POST", "/api/auth", {"password": self._password})
-        return answer
+            response = self._send("POST", "/api/auth", {"password": self._password})
+        return response
 
-    def _refusal(self, answer: PiholeResponse) -> PiholeError:
-        if "2FA" in answers.error_message(answer):
-            return PiholeError(answers.second_factor(), kind=FailureClass.AUTH)
-        if answer.status in (401, 403, 429) or answer.status >= 500:
-            return answers.refusal(answer, "logging in")
-        reason = answers.error_message(answer) or answer.text or "no message"
+    def _refusal(self, response: PiholeResponse) -> PiholeError:
+        if "2FA" in responses.error_message(response):
+            return PiholeError(responses.second_factor(), kind=FailureClass.AUTH)
+        if response.status in (401, 403, 429) or response.status >= 500:
+            return responses.refusal(response, "logging in")
+        reason = responses.error_message(response) or response.text or "no message"
         return invalid(
-            f"{self._client.url} answers, but not as a Pi-hole of version 6 does ({answer.status}:"
+            f"{self._client.url} answers, but not as a Pi-hole of version 6 does ({response.status}:"
             f" {reason}). Check {wording.setting('piholeUrl')}. If that is right, upgrade Pi-hole"
             f" to v6.0.3 or newer, which {wording.setting('piholeApi')} v6 needs"
         )

@@ -62,16 +62,16 @@ class _Request:
     """One request of the engine; an `edit` of None reads."""
 
     edit: RecordEdit | None
-    answer: asyncio.Future[Records]
+    result: asyncio.Future[Records]
 
     def settle(self, result: Records | Exception) -> None:
         """Answer the request, unless its caller has given up."""
-        if self.answer.done():
+        if self.result.done():
             return
         if isinstance(result, Exception):
-            self.answer.set_exception(result)
+            self.result.set_exception(result)
         else:
-            self.answer.set_result(result)
+            self.result.set_result(result)
 
 
 class Batcher:
@@ -128,7 +128,7 @@ class Batcher:
         self._arrived.set()
         if self._serving is None:
             self._serving = asyncio.create_task(self._serve())
-        return await request.answer
+        return await request.result
 
     async def _serve(self) -> None:
         while not self._ended:

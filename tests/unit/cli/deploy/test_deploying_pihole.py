@@ -10,7 +10,7 @@ from pic.core import logs
 from pic.core.errors import PiholeError, TargetError
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.notices import Held, Verdict
-from pic.model.plan import ReadFailure, Unanswered
+from pic.model.plan import ReadFailure, UnresponsiveTarget
 from pic.settings.targets import TargetName
 from tests.support.deploying import Capture
 from tests.support.fakes import unchanged_situation
@@ -46,7 +46,7 @@ def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.Mo
     situation = replace(
         usual,
         config=replace(usual.config, settings=settings),
-        snapshot=replace(usual.snapshot, unread={"pihole": Unanswered("", UNREACHABLE)}),
+        snapshot=replace(usual.snapshot, unread={"pihole": UnresponsiveTarget("", UNREACHABLE)}),
         plan=replace(usual.plan, unread=(ReadFailure("pihole", UNREACHABLE),)),
     )
     held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "why", "0123abcd")

@@ -127,7 +127,7 @@ def test_what_needs_a_missing_crd_or_permission_is_skipped(
 ) -> None:
     def skipped_for(check: str) -> list[Finding]:
         found = everything(checkout, api)
-        return [it for it in found if it.verdict == "skipped" and check in it.message]
+        return [it for it in found if it.result == "skipped" and check in it.message]
 
     api.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": False}}))
     assert skips(skipped_for("permissions"), ["ingresses", "tunnels", "domains"])
@@ -141,7 +141,7 @@ def test_a_failed_check_does_not_stop_the_others(checkout: FakeCheckout, api: Ap
     api.refuse(PANGOLIN, 500, "ill")
     api.refuse(REVIEWS_PATH, 403, "no")
 
-    assert [(finding.name, finding.verdict.value) for finding in findings(checkout, api)] == [
+    assert [(finding.name, finding.result.value) for finding in findings(checkout, api)] == [
         ("cluster", "pass"),
         ("cluster id", "fail"),
         ("CRDs", "fail"),
@@ -226,6 +226,6 @@ def test_the_namespace_of_the_register_must_exist(
 
     last = findings(checkout, api, Settings(cluster_id=CLUSTER, register_namespace="pic"))[-1]
 
-    assert (last.name, last.verdict) == ("register", verdict)
+    assert (last.name, last.result) == ("register", verdict)
     assert says(last.message, "pic")
     assert ("pic init --register-namespace" in last.remedy) is last.is_failure

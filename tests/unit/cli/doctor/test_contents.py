@@ -120,7 +120,7 @@ def test_a_host_without_a_verified_domain_is_named(api: Api, transport: Transpor
 
     found = findings(transport)[2]
 
-    assert (found.name, found.verdict.value) == ("domains", "fail")
+    assert (found.name, found.result.value) == ("domains", "fail")
     assert "prod/web" in found.message
     assert found.remedy == Reason.DOMAIN_NOT_VERIFIED.advice.remedy
 
@@ -140,7 +140,7 @@ def test_a_cluster_that_cannot_be_read_fails_one_check(api: Api, transport: Tran
 
     first, *others = findings(transport)
 
-    assert (first.name, first.verdict.value) == ("ingresses", "fail")
+    assert (first.name, first.result.value) == ("ingresses", "fail")
     assert skips(others, contents.CHECKS[1:])
 
 

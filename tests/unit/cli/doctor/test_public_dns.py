@@ -68,7 +68,7 @@ def test_an_ipv6_address_counts_if_that_of_pangolin_is_known(
 
     (finding,) = examine(plan_of(WEB), zone, Settings(ingress_status=setting))
 
-    assert (finding.verdict, finding.is_warning) == ("pass", is_wrong)
+    assert (finding.result, finding.is_warning) == ("pass", is_wrong)
 
 
 def test_without_the_setting_pangolin_is_where_its_api_is() -> None:

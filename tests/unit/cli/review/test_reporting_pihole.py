@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord, Unanswered
+from pic.model.plan import LiveRecord, UnresponsiveTarget
 from pic.settings.parse import Settings, TargetName
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file
@@ -83,7 +83,7 @@ def test_the_review_of_a_branch_says_if_records_were_not_compared(
     root: Path, capsys: Capture
 ) -> None:
     (root / "branch.yaml").write_text("")
-    unanswered = Unanswered(URL, PiholeError("no answer. Check the network"))
+    unanswered = UnresponsiveTarget(URL, PiholeError("no answer. Check the network"))
     raw = RawSnapshot({"Ingress": [WEB]}, "cluster-1", unread={"pihole": unanswered})
 
     code, out = diff(capsys, raw, "--manifests", "branch.yaml")

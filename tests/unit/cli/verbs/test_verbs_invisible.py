@@ -47,7 +47,7 @@ def test_the_host_is_deployed_with_its_stamp_and_gets_an_event(publisher):
     situation = publisher.situation()
 
     [resource] = situation.plan.resources
-    assert resource.spec.access.locks == {"password": "prod/door uid-door 1"}
+    assert resource.spec.access.credentials == {"password": "prod/door uid-door 1"}
     assert [it.reason for it in situation.warnings] == [Reason.INVISIBLE_CHARACTER]
 
 

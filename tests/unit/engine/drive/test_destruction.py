@@ -10,7 +10,7 @@ from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetError
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
-from pic.model.plan import RECORD_TYPE, Unanswered
+from pic.model.plan import RECORD_TYPE, UnresponsiveTarget
 from pic.model.register import RecordEntry, bucket_of
 from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
@@ -62,7 +62,7 @@ def registered(*records: RecordEntry) -> RunContext:
 def unanswered() -> RunContext:
     targets = TargetName.PANGOLIN, TargetName.PIHOLE
     situation = with_settings(situation_to_destroy(A), targets=targets)
-    silence = Unanswered("http://pi.hole", PiholeError("no answer"))
+    silence = UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))
     return replace(situation, snapshot=replace(situation.snapshot, unread={"pihole": silence}))
 
 

@@ -13,7 +13,7 @@ from pic.engine.outcome.events import DeployResult, Failure, Outcome
 from pic.engine.prepare import repair
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Verdict
-from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot, Unanswered
+from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot, UnresponsiveTarget
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.planning.ownership.memory import recall
@@ -77,7 +77,9 @@ def make_situation(
     ingress = Ingress("prod", "web", "uid-1", annotations={MANAGED_HOSTS: hosts})
     snapshot = Snapshot(CLUSTER, (ingress,), records=records)
     if records is None:
-        snapshot = replace(snapshot, unread={"pihole": Unanswered("http://pi.hole", NO_ANSWER)})
+        snapshot = replace(
+            snapshot, unread={"pihole": UnresponsiveTarget("http://pi.hole", NO_ANSWER)}
+        )
     plan = Plan(records=tuple(Record(host, IP, (WEB,)) for host in wanted))
     changes = comparing.between(snapshot, plan, STACK, recall(snapshot, OURS, settings))
     return RunContext(

@@ -10,7 +10,7 @@ from pic.backend import state
 from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError, PangolinError, RefusedError
 from pic.engine.drive import migration
-from pic.model.plan import Unanswered
+from pic.model.plan import UnresponsiveTarget
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings, TargetName
 from tests.support.canned import Canned
@@ -90,7 +90,7 @@ def test_an_api_server_that_does_not_answer_is_an_error(tmp_path: Path) -> None:
 
 def test_nothing_is_forgotten_if_pangolin_does_not_answer(tmp_path: Path) -> None:
     made, engine = situation({"items": []}), Forgetful(tmp_path)
-    silent = Unanswered("https://api.example.com", PangolinError("no answer"))
+    silent = UnresponsiveTarget("https://api.example.com", PangolinError("no answer"))
     made = replace(made, snapshot=replace(made.snapshot, unread={"pangolin-api": silent}))
 
     with pytest.raises(PangolinError, match="no answer"):

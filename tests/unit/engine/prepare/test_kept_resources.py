@@ -39,7 +39,7 @@ def test_23_a_host_whose_object_is_going_stays_declared_as_it_was(tmp_path: Path
     assert without == replace(
         situation,
         plan=replace(situation.plan, resources=(wanted(B),)),
-        withheld={A: going(wanted(A))},
+        deferred={A: going(wanted(A))},
         kept={"pangolin": [kept(wanted(A))]},
     )
     engine = FakeEngine(tmp_path, outputs_of(situation), state)
@@ -76,7 +76,7 @@ def test_23_a_host_waits_without_a_state_as_well() -> None:
     without = kept_resources.withhold(situation, make_state())
 
     assert (without.plan.resources, without.kept) == ((), {})
-    [failure] = kept_resources.failures(without.withheld)
+    [failure] = kept_resources.failures(without.deferred)
     assert failure.host == A
     assert says(failure.message, *WAITS)
 

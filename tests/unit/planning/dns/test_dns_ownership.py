@@ -7,7 +7,7 @@ import pytest
 from pic.core.errors import PiholeError
 from pic.model.ingress import Ingress, Rule
 from pic.model.notices import Reason
-from pic.model.plan import LiveRecord, Snapshot, Unanswered
+from pic.model.plan import LiveRecord, Snapshot, UnresponsiveTarget
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
 from pic.planning.dns.requests import MANAGED_HOSTS, REGISTER, TARGET_IP
 from pic.planning.ownership.memory import Ownership
@@ -124,7 +124,7 @@ def test_24_an_unclear_record_is_neither_changed_nor_removed() -> None:
 
 def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
     unread = replace(decided(attacker(EVIL), register=remembering(IP)), records=None)
-    why = {"pihole": Unanswered("http://pi.hole", PiholeError("no answer"))}
+    why = {"pihole": UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))}
     unread = replace(unread, registers={"pic.prod": Register(RegisterStatus.READ)}, unread=why)
 
     plan = plan_steps.plan_for(CONFIG, unread)

@@ -11,7 +11,7 @@ from pic.planning.sources.annotations import PREFIX
 from pic.report.plans import notice_blocks
 from pic.snapshot import failures
 from pic.targets.pangolin_api.client import private_writing
-from pic.targets.pangolin_api.client.model import LockValue
+from pic.targets.pangolin_api.client.model import CredentialValue
 from pic.targets.pangolin_api.provider import inputs
 from tests.support import secrets
 from tests.support.api import CORE, ingress, service
@@ -80,7 +80,7 @@ class World:
 
     def apply(self, wanted, number):
         client = self.publisher.client
-        wanted = replace(wanted, credentials=lambda *_: LockValue("123456", "anna"))
+        wanted = replace(wanted, read_credential=lambda *_: CredentialValue("123456", "anna"))
         if number and wanted.private != (number < 0):
             self.delete(number)
             number = 0
@@ -107,7 +107,7 @@ class World:
         row = self.row()
         if row is None or row.private:
             return row and {"private"}
-        return {*row.locks, *(it for it in ("sso", "whitelist") if getattr(row, it))}
+        return {*row.credentials, *(it for it in ("sso", "whitelist") if getattr(row, it))}
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from pic.model.backends import Backend
 from pic.model.ingress import Service, ServicePort
 from pic.model.plan import Snapshot
 from pic.model.ports import Port
-from pic.model.published import PublicResource, PublicTarget, Published, Site
+from pic.model.published import PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.planning.hosts.cluster_addresses import endpoint_of, resolving_sites
 
@@ -57,16 +57,16 @@ def test_a_headless_service_is_reached_at_the_port_of_its_pods():
 
 
 def test_the_full_name_of_an_existing_service_shows_that_a_site_resolves_it():
-    assert sites(PublicTarget("web.shop.svc", 80, 2)) == {2}
+    assert sites(PublicBackend("web.shop.svc", 80, 2)) == {2}
 
 
 @pytest.mark.parametrize("address", ["web.shop", "web", "10.96.0.7", NODE, "gone.shop.svc"])
 def test_no_other_target_is_evidence(address):
-    assert sites(PublicTarget(address, 80, 1)) == set()
+    assert sites(PublicBackend(address, 80, 1)) == set()
 
 
 def test_a_disabled_target_is_no_evidence():
-    assert sites(PublicTarget("web.shop.svc", 80, 1, enabled=False)) == set()
+    assert sites(PublicBackend("web.shop.svc", 80, 1, enabled=False)) == set()
 
 
 def test_the_user_names_a_site_by_its_id_or_by_a_name_that_only_it_has():

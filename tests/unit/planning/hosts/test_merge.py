@@ -2,7 +2,7 @@
 
 from pic.model.backends import Backend
 from pic.model.plan import HttpConfig, Spec, TunnelRef
-from pic.model.reasons import Fate
+from pic.model.reasons import ReasonOutcome
 from pic.planning.hosts.merge import REASONS_TO_DELETE, REASONS_TO_HOLD
 from pic.snapshot.operator_object import OperatorObject
 
@@ -67,5 +67,5 @@ def test_the_single_target_of_the_older_crd_is_held() -> None:
 
 
 def test_the_documentation_says_which_reasons_delete_and_hold() -> None:
-    assert {reason.advice.fate for reason in REASONS_TO_DELETE} == {Fate.DELETED}
-    assert {reason.advice.fate for reason in REASONS_TO_HOLD} == {Fate.HELD}
+    assert {reason.advice.outcome for reason in REASONS_TO_DELETE} == {ReasonOutcome.DELETED}
+    assert {reason.advice.outcome for reason in REASONS_TO_HOLD} == {ReasonOutcome.HELD}

@@ -33,7 +33,7 @@ def test_targets_keep_their_order_and_sort_by_priority_then_path() -> None:
 
     routes.add(claim("/", "/b", "/a", "/long"))
 
-    targets = [route.target for route in routes.routes]
+    targets = [route.backend for route in routes.routes]
     assert [target.path for target in targets] == [None, "^/b(/|$)", "^/a(/|$)", "^/long(/|$)"]
     assert [target.path for target in sorted(targets, key=order)] == [
         "^/long(/|$)",

@@ -111,7 +111,7 @@ def external(address, port, namespace="prod", **settings):
     service = Service(namespace, "far", external=True, external_name=address)
     values = {"address_policy": {"prod": ("192.168.1.20:80", "nas.lan:5000")}, **settings}
     resolver = Resolver({(namespace, "far"): service}, Settings(**values))
-    return resolver.resolve(ServiceBackend("far", port), namespace, None).target
+    return resolver.resolve(ServiceBackend("far", port), namespace, None).backend
 
 
 @pytest.mark.parametrize(("address", "port"), [("192.168.1.20", 80), ("NAS.lan.", 5000)])

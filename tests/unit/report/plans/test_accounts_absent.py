@@ -2,13 +2,13 @@
 
 import pytest
 
-from pic.model.notices import Ending, HostFate, Ref, SourceAccount
+from pic.model.notices import Ending, HostOutcome, Ref, SourceAccount
 from pic.model.plan import Plan, Record
 from pic.planning.changes import Changes, RecordChanges
 from pic.report.plans import accounts
 
 RECORD = Record("web.lan", "192.0.2.1", ())
-FATE = HostFate("web.lan", Ending.EXPOSED)
+FATE = HostOutcome("web.lan", Ending.EXPOSED)
 PLAN = Plan(
     records=(RECORD,),
     sources=(SourceAccount(Ref("Ingress", "lab", "web"), FATE.ending, hosts=(FATE,)),),

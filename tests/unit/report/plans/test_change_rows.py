@@ -6,7 +6,7 @@ import pytest
 
 from pic.core.errors import TargetError
 from pic.model.files import Change, Unrendered
-from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, SourceAccount, Verdict
+from pic.model.notices import Ending, Held, HostOutcome, Notice, Reason, Ref, SourceAccount, Verdict
 from pic.model.plan import OutsideChange, OutsideExposure, Plan, ReadFailure, Record
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
@@ -73,7 +73,7 @@ def test_a_host_that_changes_while_it_is_held_has_one_row():
 
 
 def test_a_report_ends_with_one_line_that_also_counts_what_is_left_out():
-    refused = SourceAccount(WEB, Ending.REFUSED, hosts=(HostFate(RECORD.host, Ending.REFUSED),))
+    refused = SourceAccount(WEB, Ending.REFUSED, hosts=(HostOutcome(RECORD.host, Ending.REFUSED),))
     plan = Plan(sources=(refused, SourceAccount(WEB, Ending.IGNORED)))
     review = build(PROD, plan, Changes("pic.prod", ""))
 

@@ -10,7 +10,7 @@ from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress
 from pic.model.operators import Schema
-from pic.model.plan import Snapshot, Unanswered
+from pic.model.plan import Snapshot, UnresponsiveTarget
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
@@ -167,7 +167,7 @@ def test_files_outside_the_namespaces_of_the_stack_are_ignored(tmp_path: Path) -
 def test_only_the_proposal_says_that_records_were_not_compared(tmp_path: Path) -> None:
     path = tmp_path / "branch.yaml"
     path.write_text("")
-    why = Unanswered("http://pi.hole", PiholeError("no answer"))
+    why = UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))
 
     proposal = propose(RawSnapshot(unread={"pihole": why}), Branch([str(path)]), Settings())
 

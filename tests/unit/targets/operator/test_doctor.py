@@ -85,7 +85,7 @@ def test_an_operator_without_a_ready_pod_is_a_failure() -> None:
     assert verdicts(results) == FAILED
     assert says(words(*results), DEPLOYMENT)
     ready = {**body, "status": {"readyReplicas": 1}}
-    assert [it.verdict.value for it in findings({"items": [ready]})] == ["pass"]
+    assert [it.result.value for it in findings({"items": [ready]})] == ["pass"]
 
 
 def test_without_a_deployment_the_crd_tells_the_operator() -> None:

@@ -74,7 +74,7 @@ def test_the_actions_are_tried_at_a_resource_of_the_stack(
         denied = [
             it.message
             for it in PangolinApi().examine(context, settings)
-            if it.verdict is CheckStatus.FAIL and it.name == "pangolin key"
+            if it.result is CheckStatus.FAIL and it.name == "pangolin key"
         ]
 
         assert [dict(row) for row in publisher.server.store.resources.values()] == before
@@ -91,7 +91,7 @@ def test_a_missing_right_to_list_is_named(checkout: FakeCheckout, server: Pangol
     found = findings(checkout, server)
 
     assert says(found["pangolin key"].message, "listSites")
-    assert found["pangolin sites"].verdict is CheckStatus.SKIPPED
+    assert found["pangolin sites"].result is CheckStatus.SKIPPED
     assert found["pangolin key"].exit_code == 2
 
 
@@ -99,7 +99,7 @@ def test_a_missing_right_to_list_is_named(checkout: FakeCheckout, server: Pangol
 def test_a_wrong_key_is_named(checkout: FakeCheckout, server: Pangolin, key: str) -> None:
     found = findings(checkout, server, key)
 
-    failed = [it for it in found.values() if it.verdict is CheckStatus.FAIL]
+    failed = [it for it in found.values() if it.result is CheckStatus.FAIL]
     assert [it.exit_code for it in failed if it.name != "pangolin plugin"] == [2]
     assert key not in repr([it for it in found.values() if it.name != "pangolin api"])
 
@@ -117,7 +117,7 @@ def test_a_key_that_hides_private_resources_gets_advice(
 
     [found] = about_private(checkout, server)
 
-    assert (found.verdict, found.exit_code) == (CheckStatus.PASS, 0)
+    assert (found.result, found.exit_code) == (CheckStatus.PASS, 0)
     assert says(found.message)
     assert says(found.remedy, "List Site Resources")
 
@@ -128,7 +128,7 @@ def test_private_resources_that_cannot_be_listed_fail_no_stack_without_them(
 ) -> None:
     server.inject(Fault("answer", path="/site-resources", status=status, body="<html>"))
 
-    assert [it.verdict for it in about_private(checkout, server)] == verdicts
+    assert [it.result for it in about_private(checkout, server)] == verdicts
 
 
 def test_an_old_pangolin_is_named(checkout: FakeCheckout) -> None:
@@ -136,7 +136,7 @@ def test_an_old_pangolin_is_named(checkout: FakeCheckout) -> None:
         found = findings(checkout, server)
 
     assert says(found["pangolin api"].message, "1.17")
-    assert found["pangolin key"].verdict is CheckStatus.SKIPPED
+    assert found["pangolin key"].result is CheckStatus.SKIPPED
 
 
 def test_a_pangolin_that_does_not_answer_is_named(checkout: FakeCheckout, server: Pangolin) -> None:

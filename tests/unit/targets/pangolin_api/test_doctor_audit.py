@@ -6,7 +6,7 @@ import pytest
 
 import pic
 from pic.targets.pangolin_api import doctor_audit
-from pic.targets.pangolin_api.client.answers import label
+from pic.targets.pangolin_api.client.responses import label
 from tests.support.pangolin_client import pangolin, wanted
 from tests.support.pangolin_server import on_each_profile
 

@@ -51,7 +51,9 @@ def test_after_an_update_of_pangolin_everything_is_read_again(tmp_path: Path) ->
         register = publisher.situation().plan.register
         assert register is not None
         assert register.known is not None
-        publisher.remember(replace(register, known=replace(register.known, resource_word="thing")))
+        publisher.remember(
+            replace(register, known=replace(register.known, resource_segment="thing"))
+        )
 
         assert publisher.deploy().changes.created[0].host == HOST
         assert publisher.server.reach(HOST) == "open"

@@ -65,7 +65,7 @@ def test_rules_that_pic_cannot_parse_need_no_lookup(rules: object) -> None:
         (Access(roles=("Devs",)), Needs(members=True)),
         (Access(users=()), Needs(members=True)),
         (Access(private=True), Needs(private=True)),
-        (Access(pincode="wiki/pin"), Needs(locks=frozenset({"pincode"}))),
+        (Access(pincode="wiki/pin"), Needs(credentials=frozenset({"pincode"}))),
     ],
 )
 def test_the_access_in_the_register_decides_what_is_read(access: Access, expected: Needs) -> None:

@@ -14,7 +14,7 @@ from pic.planning.sources.annotations import PREFIX
 from pic.run import published_status, run_context
 from pic.settings.fields import GatewayEntry
 from pic.targets.pangolin_api.client import naming, private, private_writing
-from pic.targets.pangolin_api.client.model import LockValue
+from pic.targets.pangolin_api.client.model import CredentialValue
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support import secrets
@@ -45,7 +45,7 @@ def deploy(publisher: Publisher, **settings):
     client = publisher.client
     for declaration in publisher.declarations(situation):
         wanted = inputs.decode(declaration.inputs)
-        wanted = replace(wanted, credentials=lambda *_: LockValue("123456"))
+        wanted = replace(wanted, read_credential=lambda *_: CredentialValue("123456"))
         if wanted.private:
             private_writing.create(client.reader, wanted)
         elif number := live.get(declaration.name):
@@ -111,7 +111,7 @@ def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
     assert row.access == "public"
     assert says(row.message, "pic up")
     assert deploy(publisher).changes
-    assert (at_rest(publisher), ours.row().locks) == (3, {"password"})
+    assert (at_rest(publisher), ours.row().credentials) == (3, {"password"})
 
     ours.send("POST", "/pincode", pincode="654321")
     assert not deploy(publisher).changes, "only the register notes it"
@@ -323,7 +323,7 @@ def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
     logins = doctor(publisher, tmp_path)["pangolin locks"]
     assert says(logins.message, "Set Resource Password")
     assert "lock" not in logins.title
-    assert ours.row().locks == {"password"}
+    assert ours.row().credentials == {"password"}
 
     publisher.ingresses(ingress("a", HOST, **PIN), ingress("b", "b.example.com", **PRIVATE))
     ports(publisher, tcp="15432:80, 22:80", udp="15353:53")

@@ -10,7 +10,7 @@ from dev.pihole import Fault, PiHole
 from pic.report.findings import Finding, failed
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.pihole import doctor
-from pic.targets.pihole.client import answers
+from pic.targets.pihole.client import responses
 from pic.targets.pihole.client.lock import hold_lock
 from pic.targets.pihole.target import PiholeTarget
 from tests.support.check_lines import Outcome, verdicts, words
@@ -160,8 +160,8 @@ def test_a_certificate_is_accepted_or_rejected_or_ignored(checkout: FakeCheckout
 @pytest.mark.parametrize(
     ("server", "password", "problem"),
     [
-        (PiHole, "wrong", answers.wrong_password()),
-        (lambda: PiHole(totp="123456"), None, answers.second_factor()),
+        (PiHole, "wrong", responses.wrong_password()),
+        (lambda: PiHole(totp="123456"), None, responses.second_factor()),
     ],
     ids=["wrong", "second factor"],
 )
@@ -186,21 +186,21 @@ def test_a_missing_password_is_a_failure(checkout: FakeCheckout) -> None:
 @pytest.mark.parametrize(
     ("server", "password", "problem"),
     [
-        (lambda: PiHole(app_password=APP), APP, answers.app_session_reads_only()),
+        (lambda: PiHole(app_password=APP), APP, responses.app_session_reads_only()),
         (lambda: PiHole(app_password=APP, app_sudo=True), APP, ""),
-        (lambda: PiHole(cli_password=CLI), CLI, answers.cli_session_reads_only()),
-        (lambda: PiHole(read_only=True), None, answers.READ_ONLY),
+        (lambda: PiHole(cli_password=CLI), CLI, responses.cli_session_reads_only()),
+        (lambda: PiHole(read_only=True), None, responses.READ_ONLY),
         (
             lambda: PiHole(read_only=True, environment=["misc.readOnly"]),
             None,
-            answers.READ_ONLY_BY_VARIABLE,
+            responses.READ_ONLY_BY_VARIABLE,
         ),
         (
             lambda: PiHole(app_password=APP, environment=["webserver.api.app_sudo"]),
             APP,
-            answers.app_sudo_by_variable(),
+            responses.app_sudo_by_variable(),
         ),
-        (lambda: PiHole(env_hosts=True), None, answers.ENVIRONMENT),
+        (lambda: PiHole(env_hosts=True), None, responses.ENVIRONMENT),
     ],
     ids=[
         *("app", "app with sudo", "cli", "read-only", "read-only by a variable"),
@@ -242,7 +242,7 @@ def test_the_last_free_session_is_advice_and_none_is_a_failure(checkout: FakeChe
         assert verdicts(last) == HEALTHY
         assert says(words(last[2]), 1, 2)
         assert last[2].remedy
-        assert none[0] == failed(LOGIN, answers.SEATS)
+        assert none[0] == failed(LOGIN, responses.SEATS)
         assert verdicts(none[1:]) == WITHOUT_LOGIN
 
 
@@ -321,7 +321,7 @@ def test_the_doctor_waits_for_another_run_and_does_not_disturb_it(checkout: Fake
     with PiHole() as server, hold_lock(server.url):
         results = findings(checkout, settings(server), server.password, seconds=0.1)
 
-        assert [finding.verdict for finding in results[2:]] == [
+        assert [finding.result for finding in results[2:]] == [
             "fail",
             "skipped",
             "skipped",

@@ -7,7 +7,7 @@ import pytest
 
 from pic.cluster import listing
 from pic.core.errors import TargetError
-from pic.model.plan import Unanswered
+from pic.model.plan import UnresponsiveTarget
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.watch.evaluation import TargetReading
@@ -119,7 +119,7 @@ def test_an_approval_starts_a_run_and_lasts_until_one_has_had_its_say(desk, repo
 def test_an_approval_outlasts_any_run_while_a_target_is_unread(desk):
     stage = Stage([IN_SYNC, DIFFERS, DIFFERS])
     stage.loop.approvals = desk.approvals
-    why = Unanswered("http://pi.hole", TargetError("no answer"))
+    why = UnresponsiveTarget("http://pi.hole", TargetError("no answer"))
     stage.evaluator._reading = TargetReading(unread={"pihole": why})  # noqa: SLF001 - its script reads nothing
     failed = RunReport(1, raw={"exitCode": 1})
 

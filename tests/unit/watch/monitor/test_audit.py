@@ -305,7 +305,7 @@ def test_a_resync_sends_no_request_twice_while_the_guard_refuses_the_run(stack):
     watcher = watching(stack, *many(5))
     stack.ingresses()
     refill(watcher.evaluator)
-    assert watcher.evaluator.evaluate()[0].verdict.refusal
+    assert watcher.evaluator.evaluate()[0].result.refusal
     stack.server.log.clear()
 
     watcher.evaluator.evaluate()

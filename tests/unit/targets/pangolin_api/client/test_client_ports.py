@@ -92,7 +92,7 @@ def test_nothing_of_http_is_sent_and_a_block_disables():
     "fields",
     [
         {"sso": True},
-        {"locks": {"password": "a/b"}},
+        {"credentials": {"password": "a/b"}},
         {"rules": (PangolinRule(1, "DROP", "PATH", "/*"),)},
     ],
 )

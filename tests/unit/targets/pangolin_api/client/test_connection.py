@@ -10,7 +10,7 @@ from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass, PicError
 from pic.targets.pangolin_api.client.connection import (
     KEY,
-    Answer,
+    ApiResponse,
     Connection,
     PangolinTimeouts,
     api_key,
@@ -116,7 +116,7 @@ def test_a_create_without_an_answer_fails_at_once(kind: str) -> None:
 def test_retries_end_and_return_the_last_answer() -> None:
     with Pangolin() as server:
         server.inject(Fault("answer", status=503, times=9, body={}, headers={"Retry-After": "0"}))
-        assert connection(server).send("GET", SITES) == Answer(503, {}, retry_after=0)
+        assert connection(server).send("GET", SITES) == ApiResponse(503, {}, retry_after=0)
         assert len(server.log) == QUICK.retries + 1
 
 

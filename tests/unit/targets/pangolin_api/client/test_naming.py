@@ -4,14 +4,14 @@ import re
 
 import pytest
 
-from pic.model.published import PublicResource, PublicTarget
+from pic.model.published import PublicBackend, PublicResource
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client.naming import is_ours, is_unfinished, nice_id, prefix
 
 HOST = "a.example.com"
 
 
-def listed(nice: str, name: str = HOST, targets: tuple[PublicTarget, ...] = ()) -> PublicResource:
+def listed(nice: str, name: str = HOST, targets: tuple[PublicBackend, ...] = ()) -> PublicResource:
     return PublicResource(ResourceId(1), nice, name, HOST, targets=targets)
 
 
@@ -42,7 +42,7 @@ def test_a_marked_resource_is_ours() -> None:
 
 
 def test_only_an_unmarked_resource_with_our_name_and_no_target_is_unfinished() -> None:
-    target = PublicTarget("10.0.0.1", 80, 1)
+    target = PublicBackend("10.0.0.1", 80, 1)
     assert is_unfinished(listed("calm-otter-7"))
     assert not is_unfinished(listed("calm-otter-7", name="mine"))
     assert not is_unfinished(listed("calm-otter-7", targets=(target,)))

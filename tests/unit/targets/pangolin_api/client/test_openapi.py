@@ -27,9 +27,9 @@ def test_the_newest_word_and_the_fields_are_read(
     has_mode: bool,  # noqa: FBT001 - a parameter of the test
 ) -> None:
     dialect = openapi.read(document(version), URL)
-    assert (dialect.resource_word, "mode" in dialect.create) == (word, has_mode)
+    assert (dialect.resource_segment, "mode" in dialect.create) == (word, has_mode)
     assert {"sso", "niceId"} < dialect.update
-    assert {"ip", "hcEnabled"} < dialect.target
+    assert {"ip", "hcEnabled"} < dialect.backend
 
 
 @pytest.mark.parametrize("other", [None, [], {}, {"paths": []}, {"paths": {"/pets": {}}}])

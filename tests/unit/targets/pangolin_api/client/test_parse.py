@@ -23,7 +23,7 @@ def test_a_row_without_its_id_is_malformed() -> None:
 
 def test_a_lock_of_a_listed_resource_is_seen() -> None:
     row = parse.listed({"resourceId": 1, "pincodeId": 3, "fullDomain": "A.Example.com"})
-    assert (row.locks, row.host, row.targets) == ({"pincode"}, "a.example.com", ())
+    assert (row.credentials, row.host, row.targets) == ({"pincode"}, "a.example.com", ())
 
 
 @pytest.mark.parametrize(

@@ -146,7 +146,7 @@ def test_a_key_that_only_lists_knows_login_and_locks():
 
         found = read(client)
 
-        assert (found.sso, found.locks, found.label) == (True, {"pincode": ""}, "unknown")
+        assert (found.sso, found.credentials, found.label) == (True, {"pincode": ""}, "unknown")
         assert {*filter(found.unread, Part)} == {
             "blocked",
             "roles",

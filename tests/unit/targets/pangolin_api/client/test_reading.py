@@ -6,7 +6,7 @@ import pytest
 
 from dev.pangolin_api import V1_16, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
-from pic.model.published import BaseDomain, PublicTarget, Role, Site, User
+from pic.model.published import BaseDomain, PublicBackend, Role, Site, User
 from pic.targets.pangolin_api.client.client import ApiServer, connect
 from pic.targets.pangolin_api.client.connection import KEY, PangolinTimeouts
 from pic.targets.pangolin_api.client.model import PangolinRule
@@ -76,7 +76,7 @@ def test_a_host_is_looked_up_as_a_whole(version: Version) -> None:
         call.target(call.create())
         call.create("my-app")
         rows = client.reader.at(HOST)
-        target = PublicTarget("10.0.0.1", 80, 1, enabled=True, health="unknown")
+        target = PublicBackend("10.0.0.1", 80, 1, enabled=True, health="unknown")
         assert [(row.host, row.targets) for row in rows] == [(HOST, (target,))]
         assert rows[0].targets[0].id == 1
 

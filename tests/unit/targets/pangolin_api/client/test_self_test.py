@@ -87,7 +87,7 @@ def test_every_feature_passes_and_nothing_is_ever_public(tmp_path: Path, version
         assert [*found] == [
             it for it in FEATURES if has_private or it not in ("private roles", "private users")
         ]
-        assert {name: it.verdict for name, it in found.items() if it.verdict != "pass"} == {
+        assert {name: it.result for name, it in found.items() if it.result != "pass"} == {
             **({} if version >= V1_24 else {"response headers": CheckStatus.SKIPPED}),
             **({} if has_private else {"private host": CheckStatus.SKIPPED}),
         }
@@ -276,7 +276,7 @@ def test_what_the_key_lacks_fails_only_if_the_stack_uses_it(
 
     failed = {name: it.exit_code for name, it in found.items() if it.is_failure}
     assert failed == dict.fromkeys(features, USAGE)
-    assert found["password"].verdict is CheckStatus.SKIPPED
+    assert found["password"].result is CheckStatus.SKIPPED
     assert says(found["password"].message, "setResourcePassword")
 
 
@@ -310,7 +310,7 @@ def test_no_port_is_used_that_the_stack_may_publish_or_a_resource_has(
     found = examined(tmp_path, {KEY: server.key}, settings)
 
     assert sent(server, "proxyPort") == [241]
-    assert [found[it].verdict for it in PORTS] == [CheckStatus.PASS, CheckStatus.SKIPPED]
+    assert [found[it].result for it in PORTS] == [CheckStatus.PASS, CheckStatus.SKIPPED]
     assert left(server) == ["tcp:240"]
 
 

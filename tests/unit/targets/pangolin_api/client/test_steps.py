@@ -11,7 +11,7 @@ from pic.core.errors import FailureClass
 from pic.model.backends import Backend
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import openapi
-from pic.targets.pangolin_api.client.model import Live, LiveTarget, PangolinRule, Wanted
+from pic.targets.pangolin_api.client.model import Live, LiveBackend, PangolinRule, Wanted
 from pic.targets.pangolin_api.client.steps import WriteStep, plan, problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
@@ -19,7 +19,7 @@ from tests.support.pass_through import passing
 from tests.support.wording import says
 
 DIALECT = openapi.read(document(NEWEST), "")
-OLD = LiveTarget(
+OLD = LiveBackend(
     1,
     {"siteId": 1, "ip": "10.0.0.1", "port": 80, "method": "http", "enabled": True, "priority": 100},
 )
@@ -205,7 +205,7 @@ def test_a_field_that_this_pangolin_does_not_have_is_never_sent() -> None:
     assert plan(live(), wanted(pass_through=passing(sticky_session=False)), old).all == ()
     with fails(FailureClass.INVALID, "stickySession"):
         plan(live(), wanted(pass_through=passing(sticky_session=True)), old)
-    old = replace(DIALECT, target=DIALECT.target - {"priority"})
+    old = replace(DIALECT, backend=DIALECT.backend - {"priority"})
     with fails(FailureClass.INVALID, "priority"):
         plan(live(), wanted(targets=(OTHER,)), old)
 

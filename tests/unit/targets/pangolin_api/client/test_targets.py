@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from pic.core.json_values import Raw
 from pic.model.backends import Backend, HealthCheck
-from pic.targets.pangolin_api.client.model import LiveTarget
-from pic.targets.pangolin_api.client.targets import TargetChanges, compare
+from pic.targets.pangolin_api.client.model import LiveBackend
+from pic.targets.pangolin_api.client.targets import BackendChanges, compare
 from tests.support.pangolin_client import OTHER, TARGET
 
 BODY: Raw = {
@@ -32,17 +32,17 @@ CHECK: Raw = {
 FIELDS = frozenset(BODY) | frozenset(CHECK) | {"hcTimeout", "hcHeaders"}
 
 
-def live(number: int = 1, **fields: object) -> LiveTarget:
+def live(number: int = 1, **fields: object) -> LiveBackend:
     extra = {"targetId": number, "hcTimeout": 5, "hcHealth": "unknown", "internalPort": 4000}
-    return LiveTarget(number, {**BODY, **extra, **fields})
+    return LiveBackend(number, {**BODY, **extra, **fields})
 
 
 def test_equal_targets_are_left_alone() -> None:
-    assert compare([live(path="", hcEnabled=False)], [TARGET], FIELDS) == TargetChanges()
+    assert compare([live(path="", hcEnabled=False)], [TARGET], FIELDS) == BackendChanges()
 
 
 def test_a_new_target_is_sent_whole() -> None:
-    assert compare([], [TARGET, TARGET], FIELDS) == TargetChanges(creates=(BODY,))
+    assert compare([], [TARGET, TARGET], FIELDS) == BackendChanges(creates=(BODY,))
 
 
 def test_a_health_check_has_all_that_newer_versions_want() -> None:
@@ -59,7 +59,7 @@ def test_a_health_check_has_all_that_newer_versions_want() -> None:
 def test_a_difference_sends_the_whole_target_with_what_others_have_set() -> None:
     change = compare([live(priority=7, hcEnabled=True)], [TARGET], FIELDS)
     body = {**BODY, "hcEnabled": True, "hcTimeout": 5}
-    assert change == TargetChanges(updates=((1, body),))
+    assert change == BackendChanges(updates=((1, body),))
 
 
 def test_a_health_check_can_be_switched_off() -> None:
@@ -78,7 +78,7 @@ def test_another_address_or_path_is_another_target() -> None:
 
 
 def test_of_two_equal_live_targets_one_goes() -> None:
-    assert compare([live(1), live(2)], [TARGET], FIELDS) == TargetChanges(deletes=(2,))
+    assert compare([live(1), live(2)], [TARGET], FIELDS) == BackendChanges(deletes=(2,))
 
 
 def test_a_target_with_a_health_check_is_waited_for_before_another_one_goes() -> None:

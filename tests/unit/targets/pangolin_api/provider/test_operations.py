@@ -12,7 +12,7 @@ from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
 from pic.targets.pangolin_api.client import naming, policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
-from pic.targets.pangolin_api.client.model import LockValue
+from pic.targets.pangolin_api.client.model import CredentialValue
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import SharedClient
 from tests.support.pangolin_api import HOST, Caller
@@ -35,12 +35,12 @@ def link(server, *, readable=True):
     """Return the link of a new run."""
     made = SharedClient(lambda: client_of(server))
     if readable:
-        made.read_secret = lambda _, stamp: LockValue(f"word-{stamp[-1]}")
+        made.read_secret = lambda _, stamp: CredentialValue(f"word-{stamp[-1]}")
     return made
 
 
 def locked(stamp, **fields):
-    return properties(wanted(locks={"password": stamp}, **fields))
+    return properties(wanted(credentials={"password": stamp}, **fields))
 
 
 def writes(server, part=""):

@@ -11,7 +11,7 @@ import pytest
 from dev.pihole import PiHole, tls
 from pic.core.errors import FailureClass, PiholeError
 from pic.targets.pihole.client.http import (
-    LARGEST_ANSWER,
+    LARGEST_RESPONSE,
     HttpTimeouts,
     PiholeClient,
     PiholeResponse,
@@ -120,7 +120,10 @@ def test_many_threads_send_one_request_at_a_time() -> None:
         (b"", "webserver.acl"),
         (b"SSH-2.0\r\n", "BadStatusLine"),
         (b"HTTP/1.1 200 X\r\nContent-Length: 99\r\n\r\n{}", "IncompleteRead"),
-        (b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % (LARGEST_ANSWER + 1), "IncompleteRead"),
+        (
+            b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % (LARGEST_RESPONSE + 1),
+            "IncompleteRead",
+        ),
     ],
     ids=["empty", "SSH", "cut", "too large"],
 )

@@ -7,7 +7,7 @@ import pytest
 
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
-from pic.targets.pihole.client import answers
+from pic.targets.pihole.client import responses
 from pic.targets.pihole.client.hosts_lines import rules_for
 from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6 import HOSTS_PATH, V6
@@ -29,10 +29,10 @@ from tests.support.pihole_v6 import APP_PASSWORD, FOREIGN, logged_in, pihole
 @pytest.mark.parametrize(
     ("options", "kind", "message"),
     [
-        ({"env_hosts": True}, FailureClass.INVALID, answers.ENVIRONMENT),
-        ({"read_only": True}, FailureClass.AUTH, answers.READ_ONLY),
-        ({"app_password": APP_PASSWORD}, FailureClass.AUTH, answers.app_session_reads_only()),
-        ({"cli_password": APP_PASSWORD}, FailureClass.AUTH, answers.cli_session_reads_only()),
+        ({"env_hosts": True}, FailureClass.INVALID, responses.ENVIRONMENT),
+        ({"read_only": True}, FailureClass.AUTH, responses.READ_ONLY),
+        ({"app_password": APP_PASSWORD}, FailureClass.AUTH, responses.app_session_reads_only()),
+        ({"cli_password": APP_PASSWORD}, FailureClass.AUTH, responses.cli_session_reads_only()),
     ],
 )
 def test_nothing_is_written_if_pihole_does_not_allow_it(

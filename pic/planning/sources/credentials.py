@@ -19,7 +19,7 @@ from pic.planning.sources.keys import PREFIX, SECRET_REFS
 from pic.settings.parse import Settings
 
 Secrets = Mapping[tuple[str, str], Secret]
-_LOCK_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
+_CREDENTIAL_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
 
 
 def needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
@@ -34,7 +34,7 @@ def needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, s
     for source in _sources(snapshot, settings):
         options = annotations.read(source.annotations, namespace=source.namespace)
         # The first two fields of a stamp are the Secret's namespace and name.
-        found |= {Stamp.of(it)[:2] for it in options.access.locks.values()}
+        found |= {Stamp.of(it)[:2] for it in options.access.credentials.values()}
     return tuple(sorted(found))
 
 
@@ -45,10 +45,10 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     owner of a live host, counts too unless `enabled` is false. All Gateways count, but not
     ListenerSets, which are the items of `snapshot.gateways` with a `parent`.
     """
-    with_locks = [
-        it for it in snapshot.ingresses if not _LOCK_ANNOTATIONS.isdisjoint(it.annotations)
+    with_credentials = [
+        it for it in snapshot.ingresses if not _CREDENTIAL_ANNOTATIONS.isdisjoint(it.annotations)
     ]
-    exposed, _ = selection.select(with_locks, snapshot.classes, settings, NoticeLog())
+    exposed, _ = selection.select(with_credentials, snapshot.classes, settings, NoticeLog())
     for selected in exposed:
         yield selected.ingress
     # An Ingress that has lost its class can still give a password to the host that it had.
@@ -56,21 +56,21 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
         it for it in snapshot.live if it.labels.get(STACK_ID_LABEL) == settings.stack_id
     )
     owners = {owner.about for live in our_live_hosts for owner in live.sources}
-    for source in with_locks:
+    for source in with_credentials:
         opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
         if opts_in or ((source.route or source.about in owners) and not selection.opts_out(source)):
             yield source
     yield from (it.source for it in snapshot.gateways if not it.parent)
 
 
-def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
+def stamp(credential: str, name: str, secrets: Secrets, before: Access) -> str:
     """Return the stamp of a lock: the text that names its Secret and that Secret's version.
 
     A Secret that the run has not read counts as unchanged, so the lock keeps its stamp from
     `before`. If that stamp is of another Secret, or there is none, the result is just `name`.
 
     Args:
-        lock: `password`, `pincode` or `basic_auth`.
+        credential: `password`, `pincode` or `basic_auth`.
         name: Namespace and name of its Secret.
         secrets: The Secrets that the run has read, by namespace and name.
         before: What pic has set so far.
@@ -79,34 +79,34 @@ def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
     secret = secrets.get(wanted[:2])
     if secret and secret.uid:
         return str(Stamp(wanted.namespace, wanted.name, secret.uid, secret.version))
-    previous_stamp = before.locks.get(lock, name)
+    previous_stamp = before.credentials.get(credential, name)
     return previous_stamp if Stamp.of(previous_stamp).secret == wanted.secret else name
 
 
-def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:
+def flaw(credential: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:
     """Return why a Secret cannot be used for a lock; None if it can, or if it was not read.
 
-    `lock` is `password`, `pincode` or `basic_auth`, and `name` is the Secret's `namespace/name`.
+    `credential` is `password`, `pincode` or `basic_auth`, and `name` is the Secret's `namespace/name`.
     Without `pic:readSecrets`, no Secret can be used.
     """
-    key = f"{PREFIX}{SECRET_REFS[lock]}"
+    key = f"{PREFIX}{SECRET_REFS[credential]}"
     if not settings.read_secrets:
         why = (
             f"pic does not read the Secret {name}. The platform team has to set"
             f" {wording.setting('readSecrets')} to true. The Secret must also exist, with the"
-            f" label {LABEL}=true and a value for {' and '.join(KEYS[lock])}"
+            f" label {LABEL}=true and a value for {' and '.join(KEYS[credential])}"
         )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())
         # A `problem` concerns the whole Secret, and a flaw only its use for one lock.
-        why = secret.problem or secret.flaws.get(lock, "")
+        why = secret.problem or secret.flaws.get(credential, "")
     return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
 
 
 def warnings(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:
     """Yield a warning for each lock whose value has an invisible character."""
-    for lock, name in access.locks.items():
+    for credential, name in access.credentials.items():
         # The first two fields of a stamp are the Secret's namespace and name.
         secret = secrets.get(Stamp.of(name)[:2])
-        if secret and lock in secret.warnings:
-            yield Problem(Reason.INVISIBLE_CHARACTER, secret.warnings[lock], host)
+        if secret and credential in secret.warnings:
+            yield Problem(Reason.INVISIBLE_CHARACTER, secret.warnings[credential], host)

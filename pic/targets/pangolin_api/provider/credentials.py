@@ -12,8 +12,8 @@ the next update writes it again.
 from collections.abc import Iterator, Mapping
 
 from pic.core.json_values import Raw, integer, mapping, text
-from pic.model.access import LOCKS
-from pic.model.plan import LOCK_IDS
+from pic.model.access import CREDENTIALS
+from pic.model.plan import CREDENTIAL_IDS
 from pic.model.secrets import Stamp
 
 STAMPS = "locks"
@@ -27,25 +27,27 @@ def stamps(properties: Raw) -> dict[str, str]:
     Raises:
         MalformedError: The property `locks` is no map.
     """
-    return {lock: text(it) for lock, it in sorted(mapping(properties.get(STAMPS), STAMPS).items())}
+    return {name: text(it) for name, it in sorted(mapping(properties.get(STAMPS), STAMPS).items())}
 
 
 def problems(value: object) -> Iterator[str]:
     """Yield what is wrong with the stamps, or raise a `MalformedError` if they are no map."""
-    for lock, stamp in mapping(value, STAMPS).items():
-        if lock not in LOCKS or not isinstance(stamp, str):
-            yield f"{lock} is not an authentication method that refers to a version of a Secret"
+    for name, stamp in mapping(value, STAMPS).items():
+        if name not in CREDENTIALS or not isinstance(stamp, str):
+            yield f"{name} is not an authentication method that refers to a version of a Secret"
 
 
 def _stored_ids(state: Raw) -> dict[str, int | None]:
-    return {lock: integer(it) for lock, it in mapping(state.get(LOCK_IDS), LOCK_IDS).items()}
+    return {
+        name: integer(it) for name, it in mapping(state.get(CREDENTIAL_IDS), CREDENTIAL_IDS).items()
+    }
 
 
 def renewed(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
     """Return the declared locks that must be written, because their stamp is not proven."""
     proven = stamps(refreshed(state, live))
     return frozenset(
-        lock for lock, stamp in stamps(properties).items() if stamp and proven.get(lock) != stamp
+        name for name, stamp in stamps(properties).items() if stamp and proven.get(name) != stamp
     )
 
 
@@ -55,15 +57,15 @@ def refreshed(state: Raw, live: Ids) -> dict[str, object]:
     A lock that Pangolin no longer has is dropped. A lock whose id has changed is in doubt.
     """
     stored_ids = _stored_ids(state)
-    kept = {lock: stamp for lock, stamp in stamps(state).items() if stamp and lock in live}
-    unchanged_ids = {lock: live[lock] for lock in kept if live[lock] == stored_ids.get(lock)}
+    kept = {name: stamp for name, stamp in stamps(state).items() if stamp and name in live}
+    unchanged_ids = {name: live[name] for name in kept if live[name] == stored_ids.get(name)}
     return _outputs(kept, unchanged_ids)
 
 
 def written(properties: Raw, live: Ids) -> dict[str, object]:
     """Return the lock outputs after a successful write. `live` has the ids after that write."""
     asked = stamps(properties)
-    ids = {lock: live[lock] for lock in asked if asked[lock] and lock in live}
+    ids = {name: live[name] for name in asked if asked[name] and name in live}
     return _outputs(asked, ids)
 
 
@@ -78,21 +80,21 @@ def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
     """
     before = stamps(state)
     asked = stamps(properties)
-    ids = {lock: it for lock, it in _stored_ids(state).items() if it is not None}
-    old_stamps = {lock: stamp for lock, stamp in before.items() if stamp}
-    written_stamps = {lock: asked[lock] for lock in new}
+    ids = {name: it for name, it in _stored_ids(state).items() if it is not None}
+    old_stamps = {name: stamp for name, stamp in before.items() if stamp}
+    written_stamps = {name: asked[name] for name in new}
     return _outputs({**asked, **old_stamps, **written_stamps}, {**ids, **new})
 
 
-def _outputs(lock_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
+def _outputs(credential_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
     """Return the outputs for stamps and ids. A lock without an id is stored as in doubt."""
     stored_stamps = {}
-    for lock, stamp in lock_stamps.items():
-        is_in_doubt = bool(stamp) and lock not in ids
-        stored_stamps[lock] = Stamp.of(stamp).secret if is_in_doubt else stamp
+    for name, stamp in credential_stamps.items():
+        is_in_doubt = bool(stamp) and name not in ids
+        stored_stamps[name] = Stamp.of(stamp).secret if is_in_doubt else stamp
     outputs: dict[str, object] = {}
     if stored_stamps:
         outputs[STAMPS] = stored_stamps
     if ids:
-        outputs[LOCK_IDS] = dict(ids)
+        outputs[CREDENTIAL_IDS] = dict(ids)
     return outputs

@@ -12,7 +12,7 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.core.remedies import NewKey
-from pic.targets.pangolin_api.client.connection import DOWN, Answer
+from pic.targets.pangolin_api.client.connection import DOWN, ApiResponse
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
@@ -46,55 +46,55 @@ _REMEDIES = {
 }
 
 
-def data(answer: Answer, request: str, action: str) -> Raw:
+def data(response: ApiResponse, request: str, action: str) -> Raw:
     """Return the data of a successful answer.
 
     Args:
-        answer: The answer.
+        response: The answer.
         request: The method and the path, for messages.
         action: The action of the key that the route wants, such as `createResource`.
 
     Raises:
         PangolinError: The request failed, or the answer is not of Pangolin.
     """
-    if answer.status >= 400:
-        raise _error(answer, request, action)
-    if answer.body is None:
+    if response.status >= 400:
+        raise _error(response, request, action)
+    if response.body is None:
         raise PangolinError(
-            f"the answer of {answer.server} to {request} is not JSON: {answer.text!r}. Set"
+            f"the answer of {response.server} to {request} is not JSON: {response.text!r}. Set"
             f" {wording.setting('pangolinUrl')} to the URL of the Integration API, not of the"
             " dashboard",
             kind=FailureClass.INVALID,
         )
     try:
-        return mapping(answer.body.get("data"), "data")
+        return mapping(response.body.get("data"), "data")
     except MalformedError as error:
         raise broken(request, str(error)) from error
 
 
-def without_message(answer: Answer) -> Answer:
+def without_message(response: ApiResponse) -> ApiResponse:
     """Return the answer to a request with a secret, without Pangolin's message.
 
     The message may quote the secret, so a fixed text replaces it.
     """
-    if answer.body is None:
-        return replace(answer, text="")
-    if _lacks_action(answer):
+    if response.body is None:
+        return replace(response, text="")
+    if _lacks_action(response):
         message = _LACKS_ACTION  # by this word, `data` still recognises a missing permission
     else:
         message = "pic does not show the answer, because it may contain a secret"
-    return replace(answer, body={"message": message, "data": {}})
+    return replace(response, body={"message": message, "data": {}})
 
 
-def masked(answer: Answer, secret: str) -> Answer:
+def masked(response: ApiResponse, secret: str) -> ApiResponse:
     """Return the answer to a request with a random secret, hiding the words that may echo it.
 
     Quotes and escapes leave letters and digits as they are, so an echo of such a secret has pieces
     of it, even if it is cut short. Any other secret could come back in too many forms, so then
     the whole message is hidden.
     """
-    if _lacks_action(answer) or not _PLAIN_SECRET.fullmatch(secret):
-        return without_message(answer)
+    if _lacks_action(response) or not _PLAIN_SECRET.fullmatch(secret):
+        return without_message(response)
     pieces = {secret[at : at + _PIECE].lower() for at in range(len(secret) - _PIECE + 1)}
 
     def shown(word: str) -> str:
@@ -102,29 +102,29 @@ def masked(answer: Answer, secret: str) -> Answer:
             return _HIDDEN
         return word
 
-    message = " ".join(map(shown, _words(answer)[:_LONGEST_QUOTE]))
-    if answer.body is None:
-        return replace(answer, text=message)
-    return replace(answer, body={"message": message, "data": {}})
+    message = " ".join(map(shown, _words(response)[:_LONGEST_QUOTE]))
+    if response.body is None:
+        return replace(response, text=message)
+    return replace(response, body={"message": message, "data": {}})
 
 
-def refuses_route(answer: Answer) -> bool:
+def refuses_route(response: ApiResponse) -> bool:
     """Say whether the same request would fail for every other resource too."""
-    return _lacks_action(answer) or _lacks_route(answer)
+    return _lacks_action(response) or _lacks_route(response)
 
 
-def needs_root(answer: Answer) -> bool:
+def needs_root(response: ApiResponse) -> bool:
     """Say whether a request was refused because its key is that of one organisation."""
-    return answer.status == 403 and _LACKS_ROOT in message_of(answer)
+    return response.status == 403 and _LACKS_ROOT in message_of(response)
 
 
-def _lacks_action(answer: Answer) -> bool:
-    return answer.status == 403 and _LACKS_ACTION in message_of(answer)
+def _lacks_action(response: ApiResponse) -> bool:
+    return response.status == 403 and _LACKS_ACTION in message_of(response)
 
 
-def _lacks_route(answer: Answer) -> bool:
+def _lacks_route(response: ApiResponse) -> bool:
     """Say whether the endpoint does not exist. For a missing object, Pangolin's 404 is JSON."""
-    return answer.status == 404 and answer.body is None
+    return response.status == 404 and response.body is None
 
 
 def broken(request: str, problem: str) -> PangolinError:
@@ -136,46 +136,46 @@ def broken(request: str, problem: str) -> PangolinError:
     )
 
 
-def _error(answer: Answer, request: str, action: str) -> PangolinError:
+def _error(response: ApiResponse, request: str, action: str) -> PangolinError:
     """Return the error for a failed answer, of the class by which callers tell the causes apart."""
-    if _lacks_route(answer):
+    if _lacks_route(response):
         return NoRouteError(
-            f"{answer.server} does not know {request} (404, not JSON). Check that"
+            f"{response.server} does not know {request} (404, not JSON). Check that"
             f" {wording.setting('pangolinUrl')} is the URL of the Integration API and not that of"
             " the dashboard, and check the version of Pangolin",
             kind=FailureClass.INVALID,
         )
-    message = message_of(answer)
-    if answer.status == 401:
+    message = message_of(response)
+    if response.status == 401:
         return PangolinError(
             f"Pangolin does not accept the key in {wording.api_key()} ({message})."
             f" {wording.sentence(NewKey())}",
             kind=FailureClass.AUTH,
             remedy=NewKey(),
         )
-    if answer.status == 402:
+    if response.status == 402:
         # Only Pangolin Cloud answers so, to every request that creates or changes something.
         return PangolinError(
             "the organisation is over a limit of its plan, so Pangolin refuses every change, even a"
             f" login or a block (402: {message}). Upgrade the plan, or delete what is too much",
             kind=FailureClass.INVALID,
         )
-    if answer.status == 403:
+    if response.status == 403:
         return _forbidden(message, request, action)
-    kind = _failure_class(answer.status)
+    kind = _failure_class(response.status)
     remedy = _REMEDIES.get(kind, "")
-    if answer.status in DOWN:
+    if response.status in DOWN:
         remedy = (
-            f". Check that Pangolin runs behind {answer.server}, and check"
+            f". Check that Pangolin runs behind {response.server}, and check"
             f" {wording.setting('pangolinUrl')}"
         )
-    problem = f"Pangolin answers {request} with {answer.status}: {message}{remedy}"
-    if answer.status in (400, 500):
-        rejected = RejectedError(problem, kind=kind, retry_after=answer.retry_after)
+    problem = f"Pangolin answers {request} with {response.status}: {message}{remedy}"
+    if response.status in (400, 500):
+        rejected = RejectedError(problem, kind=kind, retry_after=response.retry_after)
         rejected.quote = message
         return rejected
-    error_class = {404: GoneError, 409: ConflictError}.get(answer.status, PangolinError)
-    return error_class(problem, kind=kind, retry_after=answer.retry_after)
+    error_class = {404: GoneError, 409: ConflictError}.get(response.status, PangolinError)
+    return error_class(problem, kind=kind, retry_after=response.retry_after)
 
 
 def _failure_class(status: int) -> FailureClass:
@@ -215,11 +215,11 @@ def _forbidden(message: str, request: str, action: str) -> PangolinError:
     return refused
 
 
-def message_of(answer: Answer) -> str:
+def message_of(response: ApiResponse) -> str:
     """Return the beginning of what Pangolin says, on one line."""
-    return " ".join(_words(answer))[:_LONGEST_QUOTE] or "no message"
+    return " ".join(_words(response))[:_LONGEST_QUOTE] or "no message"
 
 
-def _words(answer: Answer) -> list[str]:
-    message = text(answer.body.get("message")) if answer.body else answer.text
+def _words(response: ApiResponse) -> list[str]:
+    message = text(response.body.get("message")) if response.body else response.text
     return message.split()

@@ -10,11 +10,18 @@ import pytest
 
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass, PangolinError
-from pic.model.access import LOCKS
+from pic.model.access import CREDENTIALS
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.client import Client
-from pic.targets.pangolin_api.client.model import BLOCK, SSO, WHITELIST, Live, LockValue, Wanted
+from pic.targets.pangolin_api.client.model import (
+    BLOCK,
+    SSO,
+    WHITELIST,
+    CredentialValue,
+    Live,
+    Wanted,
+)
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import OTHER, TARGET, fails, pangolin, raising, wanted
 from tests.support.pangolin_server import on_each_profile
@@ -25,9 +32,9 @@ VALUE = "731942"  # serves each lock
 
 def locked(*names: str, renewed: str = "", gone: str = "", **fields: object) -> Wanted:
     return wanted(
-        locks=dict.fromkeys(names, "team/login") | dict.fromkeys(gone.split(), ""),
+        credentials=dict.fromkeys(names, "team/login") | dict.fromkeys(gone.split(), ""),
         renewed=frozenset(renewed.split()),
-        credentials=lambda *_: LockValue(VALUE, "visitor"),
+        read_credential=lambda *_: CredentialValue(VALUE, "visitor"),
         **{"sso": False, **fields},
     )
 
@@ -60,7 +67,7 @@ REOPENS = {BLOCK: False, "name": HOST}
 
 
 @on_each_profile
-@pytest.mark.parametrize("name", LOCKS)
+@pytest.mark.parametrize("name", CREDENTIALS)
 def test_a_new_host_has_its_lock_before_its_target_and_is_written_once(version, name):
     with pangolin(version) as (server, client):
         resource = client.create(locked(name))
@@ -72,7 +79,7 @@ def test_a_new_host_has_its_lock_before_its_target_and_is_written_once(version, 
 
 @on_each_profile
 @pytest.mark.parametrize(
-    ("name", "word"), [*zip(LOCKS, ("password", "pincode", "header-auth"), strict=True)]
+    ("name", "word"), [*zip(CREDENTIALS, ("password", "pincode", "header-auth"), strict=True)]
 )
 def test_the_only_lock_is_replaced_behind_a_block_that_has_arrived(version, name, word):
     with pangolin(version) as (server, client):
@@ -155,7 +162,9 @@ def test_without_the_value_nothing_is_sent():
     def missing(*_):
         raise PangolinError("the Secret is gone", kind=FailureClass.INVALID)
 
-    after = replace(locked("password", renewed="password", targets=(OTHER,)), credentials=missing)
+    after = replace(
+        locked("password", renewed="password", targets=(OTHER,)), read_credential=missing
+    )
     with pangolin() as (server, client):
         resource = client.create(locked("password"))
         with fails(FailureClass.INVALID, "the Secret is gone"):
@@ -233,19 +242,23 @@ class Table:
         self.bench, self.versions = bench(), {}
 
     def plan(self, want: Wanted) -> tuple[steps.WriteStep, ...]:
-        live = replace(self.bench.live(), locks=dict.fromkeys(self.versions, 1))
-        renewed = frozenset(it for it in want.locks if want.locks[it] != self.versions.get(it))
+        live = replace(self.bench.live(), credentials=dict.fromkeys(self.versions, 1))
+        renewed = frozenset(
+            it for it in want.credentials if want.credentials[it] != self.versions.get(it)
+        )
         return steps.plan(live, replace(want, renewed=renewed), self.bench.dialect).all
 
     def moments(self, want: Wanted, most: int | None = None) -> Iterator[set[tuple[str, str]]]:
         for step in self.plan(want)[:most]:
-            if not step.lock:
+            if not step.credential:
                 self.bench.send(step)
             else:
                 # Pangolin deletes a lock before it stores the new one.
-                self.versions.pop(step.lock, None)
+                self.versions.pop(step.credential, None)
                 yield self.passages()
-                self.versions |= {} if step.body else {step.lock: want.locks[step.lock]}
+                self.versions |= (
+                    {} if step.body else {step.credential: want.credentials[step.credential]}
+                )
             yield self.passages()
 
     def bring(self, want: Wanted) -> set[tuple[str, str]]:
@@ -268,7 +281,9 @@ class Table:
 def test_no_change_of_logins_lets_anyone_else_pass_even_if_pic_is_killed(target, sent):
     table = Table()
     states = [
-        wanted(sso=sso, emails=frozenset(emails), locks={"password": password, "pincode": pin})
+        wanted(
+            sso=sso, emails=frozenset(emails), credentials={"password": password, "pincode": pin}
+        )
         for sso, emails, password, pin in product(
             (True, False), ((), (A,)), ("", "old", "new"), ("", "pin")
         )

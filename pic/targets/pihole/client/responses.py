@@ -80,72 +80,72 @@ def cli_session_reads_only() -> str:
     )
 
 
-def refusal(answer: PiholeResponse, action: str) -> PiholeError:
+def refusal(response: PiholeResponse, action: str) -> PiholeError:
     """Return the error that an unsuccessful answer stands for.
 
     Args:
-        answer: An answer with a status of 400 or higher.
+        response: An answer with a status of 400 or higher.
         action: What pic tried to do, as in `reading its records`.
     """
-    problem = f"{action} failed: Pi-hole answered {_quoted(answer)}"
-    match answer.status:
+    problem = f"{action} failed: Pi-hole answered {_quoted(response)}"
+    match response.status:
         case 400:
-            problem = ENVIRONMENT if "environment variable" in error_message(answer) else problem
+            problem = ENVIRONMENT if "environment variable" in error_message(response) else problem
             return invalid(problem)
         case 401:
             # The session has already logged in again, so this is not an expired session id.
             return PiholeError(wrong_password(), kind=FailureClass.AUTH)
         case 403:
-            return PiholeError(_forbidden(answer, action), kind=FailureClass.AUTH)
+            return PiholeError(_forbidden(response, action), kind=FailureClass.AUTH)
         case 429:
             # No session is free, or there were too many logins.
-            problem = SEATS if error_key(answer) == "api_seats_exceeded" else RATE
+            problem = SEATS if error_key(response) == "api_seats_exceeded" else RATE
             return PiholeError(problem, kind=FailureClass.RATE_LIMITED, retry_after=RETRY_AFTER)
         case _:
             return PiholeError(problem)
 
 
-def error_key(answer: PiholeResponse) -> str:
+def error_key(response: PiholeResponse) -> str:
     """Return the key of Pi-hole's error; empty if the answer has none."""
-    return _error(answer, "key")
+    return _error(response, "key")
 
 
-def error_message(answer: PiholeResponse) -> str:
+def error_message(response: PiholeResponse) -> str:
     """Return the message of Pi-hole's error; empty if the answer has none."""
-    return _error(answer, "message")
+    return _error(response, "message")
 
 
-def position(answer: PiholeResponse) -> int | None:
+def position(response: PiholeResponse) -> int | None:
     """Return the index of the line that Pi-hole complains about; None if it names no line."""
-    match = _LINE_NUMBER.search(_error(answer, "hint"))
+    match = _LINE_NUMBER.search(_error(response, "hint"))
     return int(match[1]) if match else None
 
 
-def complaint(answer: PiholeResponse) -> str:
+def complaint(response: PiholeResponse) -> str:
     """Return what is wrong with the line that `position` names, in Pi-hole's words."""
-    hint = _error(answer, "hint")
+    hint = _error(response, "hint")
     # Versions before 6.0.3 take the comment of a line for a host name.
     advice = "; Pi-hole before v6.0.3 accepts no comments: update it" if '("#' in hint else ""
     return _LINE_NUMBER.sub("", hint).removeprefix(": ") + advice
 
 
-def _forbidden(answer: PiholeResponse, action: str) -> str:
+def _forbidden(response: PiholeResponse, action: str) -> str:
     # A 403 has three causes, and only the English text of the answer tells them apart.
-    hint = _error(answer, "hint")
+    hint = _error(response, "hint")
     if "app_sudo" in hint:
         return app_session_reads_only()
     if "CLI session" in hint:
         return cli_session_reads_only()
-    if "read-only mode" in error_message(answer):
+    if "read-only mode" in error_message(response):
         return READ_ONLY
-    return f"{action} is forbidden: Pi-hole answered {_quoted(answer)}"
+    return f"{action} is forbidden: Pi-hole answered {_quoted(response)}"
 
 
-def _error(answer: PiholeResponse, field: str) -> str:
+def _error(response: PiholeResponse, field: str) -> str:
     # A wrong password gets a 401 without this object.
-    return text(part(answer.data, "error").get(field))
+    return text(part(response.data, "error").get(field))
 
 
-def _quoted(answer: PiholeResponse) -> str:
-    parts = (error_message(answer), _error(answer, "hint"), answer.text)
-    return " ".join([str(answer.status), *(f"({it})" for it in parts if it)])
+def _quoted(response: PiholeResponse) -> str:
+    parts = (error_message(response), _error(response, "hint"), response.text)
+    return " ".join([str(response.status), *(f"({it})" for it in parts if it)])

@@ -1,7 +1,8 @@
 import pytest
 
 from pic.core.errors import FailureClass
-from pic.targets.pihole.client.answers import (
+from pic.targets.pihole.client.http import PiholeResponse
+from pic.targets.pihole.client.responses import (
     ENVIRONMENT,
     RATE,
     READ_ONLY,
@@ -13,7 +14,6 @@ from pic.targets.pihole.client.answers import (
     refusal,
     wrong_password,
 )
-from pic.targets.pihole.client.http import PiholeResponse
 from tests.support.pihole_fakes import Details, details, is_error
 from tests.support.wording import says
 

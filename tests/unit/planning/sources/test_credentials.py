@@ -8,7 +8,7 @@ from dev.gateway_api.objects import HOST, gateway, route
 from pic.model.access import Access
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.secrets import Secret
-from pic.planning.sources import annotations, locks
+from pic.planning.sources import annotations, credentials
 from pic.planning.sources.keys import PREFIX
 from pic.run import plan_steps
 from pic.snapshot import assemble
@@ -29,11 +29,11 @@ def test_a_run_gets_only_the_secrets_of_its_own_sources_in_their_namespaces():
     ]
     snapshot = replace(cluster(sources), schema=SCHEMA_API)
 
-    assert locks.needed_secrets(snapshot, settled(read_secrets=True)) == (
+    assert credentials.needed_secrets(snapshot, settled(read_secrets=True)) == (
         ("prod", "door"),
         ("prod", "pin"),
     )
-    assert locks.needed_secrets(snapshot, settled()) == ()
+    assert credentials.needed_secrets(snapshot, settled()) == ()
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,7 @@ def test_a_run_gets_only_the_secrets_of_its_own_sources_in_their_namespaces():
     ],
 )
 def test_a_secret_that_was_not_read_counts_as_unchanged(name, secrets, stamp):
-    assert locks.stamp("pincode", name, secrets, Access(pincode="prod/door u 1")) == stamp
+    assert credentials.stamp("pincode", name, secrets, Access(pincode="prod/door u 1")) == stamp
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_a_secret_that_was_not_read_counts_as_unchanged(name, secrets, stamp):
 def test_a_slip_in_a_lock_or_the_visibility_holds(key, value, holds):
     options = annotations.read({key: value})
 
-    assert (options.holds, options.lock_unreadable) == (holds, holds)
+    assert (options.holds, options.credential_unreadable) == (holds, holds)
     assert annotations.asks_for_protection(key, value) == holds
 
 
@@ -104,5 +104,5 @@ def test_the_secret_of_a_gateway_is_in_its_namespace_and_no_route_adds_a_way_in(
 
     specs = [it.spec for it in planned.resources if it.host == HOST]
     assert [(it.http.sso, it.access.password) for it in specs] == logins
-    named = {"/".join(it) for it in locks.needed_secrets(snapshot, world.config.settings)}
+    named = {"/".join(it) for it in credentials.needed_secrets(snapshot, world.config.settings)}
     assert named >= {secret for _, secret in logins if secret}

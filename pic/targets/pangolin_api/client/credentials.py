@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client.model import Live, LockValue, Wanted
+from pic.targets.pangolin_api.client.model import CredentialValue, Live, Wanted
 
 
-class LockEndpoint(NamedTuple):
+class CredentialEndpoint(NamedTuple):
     """Where a lock is set, the action of the key for that, and the field of its id in the list."""
 
     path: str
@@ -23,14 +23,14 @@ class LockEndpoint(NamedTuple):
 
 
 ROUTES = {
-    "password": LockEndpoint("/password", "setResourcePassword", "passwordId"),
-    "pincode": LockEndpoint("/pincode", "setResourcePincode", "pincodeId"),
-    "basic_auth": LockEndpoint("/header-auth", "setResourceHeaderAuth", "headerAuthId"),
+    "password": CredentialEndpoint("/password", "setResourcePassword", "passwordId"),
+    "pincode": CredentialEndpoint("/pincode", "setResourcePincode", "pincodeId"),
+    "basic_auth": CredentialEndpoint("/header-auth", "setResourceHeaderAuth", "headerAuthId"),
 }
 
 
 @dataclass(frozen=True, slots=True)
-class LockChange:
+class CredentialChange:
     """The locks of a resource, by their names. One that gets another value goes and comes.
 
     Attributes:
@@ -42,24 +42,24 @@ class LockChange:
     coming: frozenset[str]
 
 
-def compare(live: Live, wanted: Wanted) -> LockChange:
+def compare(live: Live, wanted: Wanted) -> CredentialChange:
     """Return which locks stay, are removed (`going`) and are set (`coming`).
 
     An empty stamp in `wanted.locks` asks to remove a lock. A lock that is not named there stays.
     """
-    have = frozenset(live.locks)
-    asked = frozenset(name for name, stamp in wanted.locks.items() if stamp)
+    have = frozenset(live.credentials)
+    asked = frozenset(name for name, stamp in wanted.credentials.items() if stamp)
     coming = (asked - have) | (asked & wanted.renewed)
-    unwanted = wanted.locks.keys() - asked
+    unwanted = wanted.credentials.keys() - asked
     going = have & (unwanted | coming)
-    return LockChange(staying=have - going, going=going, coming=coming)
+    return CredentialChange(staying=have - going, going=going, coming=coming)
 
 
-def body(name: str, credentials: LockValue | None) -> Raw:
+def body(name: str, credential: CredentialValue | None) -> Raw:
     """Return the body that sets a lock, or without credentials removes it."""
-    value = credentials.value if credentials else None
+    value = credential.value if credential else None
     if name != "basic_auth":
         return {name: value}
-    user = credentials.user if credentials else None
+    user = credential.user if credential else None
     # Without the flag, a browser is not asked for the login.
     return {"user": user, "password": value, "extendedCompatibility": True if user else None}
